@@ -39,7 +39,7 @@ nodes: 3
 clients: 1
 workload: { register: { operations: 4, within: 200ms, mix: { read: 1, write: 1 } } }
 faults:
-  - { crash: all, at: 50ms..150ms, back-after: 5ms }
+  - { crash: all, at: 50ms..150ms, for: 5ms }
 check: [linearizable]
 settle: 1s
 runs: 200

@@ -105,14 +105,14 @@ const knowServers: Readonly<Record<string, string>> = {
   faults: "index rolling-restart upgrade",
   alerts: "monitoring/monitor",
   workloads: "index requests",
-  worlds: `create-cluster final-requests last-reads purpose recording scenario schedule-faults settle simulation
+  worlds: `create-cluster final-requests last-reads purpose recording scenario schedule-faults simulation
     upgrades/rollouts world`,
   planner: "common/context strategies/long-outage variations",
   scenario: `docs/json-schema docs/reference explicit judge load outline schema strategies text/write user-files
     values/moments values/tolerated-kinds values/versions`,
   run: `alerts failure/fingerprint failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
     failure/shrink/simpler failure/shrink/times failure/signature failure/identity kinds metrics/figures
-    metrics/holders metrics/kinds prepare reruns reruns/caches run seeds`,
+    metrics/holders metrics/kinds prepare reruns reruns/caches run`,
   project: "inputs user-bundle user-modules",
   campaign: `campaign dispatch executors/executor executors/masked-results executors/pool executors/tasks executors/this-thread
     executors/worker expectation baseline/collect/missing-bugs baseline/collect/remeasure baseline/figures baseline/fixed journal/merge journal/slices

@@ -28,7 +28,7 @@ check: [mutual-exclusion]
 runs: 20
 cases:
   right: { expect: valid }
-  wrong: { mutant: seed-article, expect: valid }
+  wrong: { mutant: setnx-expire-del, expect: valid }
 `;
     writeFileSync(join(folder, "nap.yaml"), scenario.trimStart());
     const face = pathToFileURL(join(root, "dist/harness/vitest.js")).href;
@@ -54,7 +54,7 @@ cases:
     expect(message).toContain("mutual-exclusion is violated");
     expect(message).toMatch(/at scenario \(.*nap\.yaml:\d+:1\)/);
     const [, counterexample] = /replay {4}npx seedquake replay (\S+)/.exec(message!)!;
-    expect(readFileSync(join(folder, counterexample!), "utf8")).toContain("format: 1");
+    expect(readFileSync(join(folder, counterexample!), "utf8")).toContain("format: 12");
     const cli = join(root, "dist/harness/cli.js");
     const replay = spawnSync(process.execPath, [cli, "replay", counterexample!], { cwd: folder, encoding: "utf8" });
     expect([replay.status, replay.stdout]).toEqual([1, expect.stringContaining("mutual-exclusion is violated")]);
@@ -62,7 +62,7 @@ cases:
     // The baseline knows one case, and the same bug in another case is new.
     const update = ["run", "nap.yaml", "--workers", "1", "--baseline", "known.json", "--update-baseline"];
     expect(spawnSync(process.execPath, [cli, ...update], { cwd: folder }).status).toBe(0);
-    writeFileSync(join(folder, "nap.yaml"), `${scenario}  added: { mutant: seed-article, expect: valid }\n`);
+    writeFileSync(join(folder, "nap.yaml"), `${scenario}  added: { mutant: setnx-expire-del, expect: valid }\n`);
     writeFileSync(join(folder, "all.test.mjs"), code.replace("url))", 'url), { baseline: "known.json" })'));
     const gated = spawnSync(process.execPath, args, { cwd: folder, env, encoding: "utf8" }).stdout;
     const tests = (JSON.parse(gated.slice(gated.indexOf("{"))) as typeof result).testResults[0]!.assertionResults;

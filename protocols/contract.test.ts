@@ -57,7 +57,7 @@ describe.each(all.map((protocol) => [protocol.name, protocol] as const))("%s", (
   });
 
   itRuns("comes back after each of its nodes has been restarted", () => {
-    const crashes = calm(protocol).servers.map(({ id }, i) => `  - { crash: ${id}, at: ${500 + i * 800}ms, back-after: 200ms }`);
+    const crashes = calm(protocol).servers.map(({ id }, i) => `  - { crash: ${id}, at: ${500 + i * 800}ms, for: 200ms }`);
     const scenario = { ...calm(protocol, `faults:\n${crashes.join("\n")}`), check: [] };
     const prepared = prepare(scenario, catalogue);
     for (let seed = 1; seed <= 10; seed++) {

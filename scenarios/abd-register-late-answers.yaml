@@ -7,7 +7,7 @@ workload:
 network:
   latency: 1ms..120ms
 faults:
-  - { crash: any, every: 50ms..120ms, back-after: 10ms..50ms }
+  - { crash: any, every: 50ms..120ms, for: 10ms..50ms }
 settle: 4s
 check: [linearizable, invariants]
 reach: [answer to an earlier incarnation]

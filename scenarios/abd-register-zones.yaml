@@ -9,8 +9,8 @@ network:
   latency: { heavy-tail: { min: 1ms, median: 8ms, max: 300ms } }
   duplicate: 1%
 faults:
-  - { name: power-cut, crash: zone, every: 1s..3s, back-after: 50ms..400ms }
-  - { name: one-after-the-other, crash: minority, spread: 5ms..100ms, every: 1s..2s, back-after: 20ms..300ms }
+  - { name: power-cut, crash: zone, every: 1s..3s, for: 50ms..400ms }
+  - { name: one-after-the-other, crash: minority, spread: 5ms..100ms, every: 1s..2s, for: 20ms..300ms }
   - { name: islands, partition: zones, every: 2s..4s, for: 100ms..400ms }
   - { name: far, slow-link: south, every: 1s..3s, for: 200ms..1s, extra: 20ms..200ms }
   - { name: flapping, crash-loop: any, every: 1s..3s, up: 1ms..40ms, back-off: 5ms..200ms }

@@ -9,10 +9,10 @@ network:
   loss: 2%
   duplicate: 5%
 faults:
-  - { name: stopped, crash: minority, at: 0s..6s, back-after: 1s..8s }
-  - { crash: any, every: 1s..3s, back-after: 5ms..500ms }
-  - { name: mid-word, crash: any, between: persists, every: 100ms..400ms, back-after: 5ms..100ms }
-  - { name: mid-send, crash: any, between: sends, every: 200ms..600ms, back-after: 5ms..200ms }
+  - { name: stopped, crash: minority, at: 0s..6s, for: 1s..8s }
+  - { crash: any, every: 1s..3s, for: 5ms..500ms }
+  - { name: mid-word, crash: any, between: persists, every: 100ms..400ms, for: 5ms..100ms }
+  - { name: mid-send, crash: any, between: sends, every: 200ms..600ms, for: 5ms..200ms }
   - { partition: random-halves, every: 2s..4s, for: 100ms..800ms }
   - { name: deaf, partition: any, direction: in, every: 2s..4s, for: 100ms..800ms }
   - { name: mute, partition: any, direction: out, every: 2s..4s, for: 100ms..800ms }

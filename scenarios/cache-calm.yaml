@@ -5,7 +5,7 @@ workload:
   key-value: { operations: 100, within: 4s }
 network: lan
 faults:
-  - { crash: cache, every: 1s..2s, back-after: 50ms..300ms }
+  - { crash: cache, every: 1s..2s, for: 50ms..300ms }
 require: { answered: 95% }
 runs: 50
 cases:

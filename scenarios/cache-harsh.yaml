@@ -9,9 +9,9 @@ network:
   loss: 2%
   duplicate: 3%
 faults:
-  - { name: web-down, crash: web, between: sends, every: 1s..2s, back-after: 5ms..500ms }
-  - { name: cache-down, crash: cache, every: 1s..3s, back-after: 5ms..300ms }
-  - { name: database-down, crash: database, between: persists, every: 2s..4s, back-after: 5ms..300ms }
+  - { name: web-down, crash: web, between: sends, every: 1s..2s, for: 5ms..500ms }
+  - { name: cache-down, crash: cache, every: 1s..3s, for: 5ms..300ms }
+  - { name: database-down, crash: database, between: persists, every: 2s..4s, for: 5ms..300ms }
   - { name: no-deletes, partition: database -> cache, every: 2s..4s, for: 500ms..2s }
   - { name: late-flush, hold: cache -> database, every: 3s..6s, for: 300ms..1s }
   - { name: lossy, loss: web -> cache, share: 10%..50%, every: 2s..4s, for: 500ms..1500ms }

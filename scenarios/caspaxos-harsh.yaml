@@ -9,8 +9,8 @@ network:
   loss: 0.2%
   duplicate: 1%
 faults:
-  - { crash: any, every: 1s..4s, back-after: 20ms..500ms }
-  - { name: mid-write, crash: any, between: persists, every: 200ms..600ms, back-after: 2ms..30ms }
+  - { crash: any, every: 1s..4s, for: 20ms..500ms }
+  - { name: mid-write, crash: any, between: persists, every: 200ms..600ms, for: 2ms..30ms }
   - { partition: random-halves, every: 1s..3s, for: 100ms..500ms }
   - { hold: any, clients: keep, every: 300ms..1s, for: 50ms..300ms }
   - { pause: any, every: 1s..3s, for: 50ms..300ms }

@@ -6,7 +6,7 @@ workload:
   cells: { operations: 100, within: 2s, keys: 2 }
 network: { latency: { heavy-tail: { min: 1ms, median: 5ms, max: 100ms } } }
 faults:
-  - { crash: any, every: 1s..2s, back-after: 100ms..500ms }
+  - { crash: any, every: 1s..2s, for: 100ms..500ms }
 settle: 3s
 require: { answered: 70% }
 runs: 50

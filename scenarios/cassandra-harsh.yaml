@@ -9,9 +9,9 @@ network:
   loss: 2%
   duplicate: 3%
 faults:
-  - { crash: any, every: 2s..4s, back-after: 5ms..3s }
-  - { name: mid-write, crash: any, between: persists, every: 1s..2s, back-after: 5ms..200ms }
-  - { name: mid-send, crash: any, between: sends, every: 1s..3s, back-after: 5ms..200ms }
+  - { crash: any, every: 2s..4s, for: 5ms..3s }
+  - { name: mid-write, crash: any, between: persists, every: 1s..2s, for: 5ms..200ms }
+  - { name: mid-send, crash: any, between: sends, every: 1s..3s, for: 5ms..200ms }
   - { name: cut-off, partition: any, clients: keep, every: 3s..5s, for: 500ms..4s }
   - { name: lossy, loss: all, clients: keep, share: 20%..60%, every: 3s..6s, for: 500ms..2s }
   - { name: late, hold: any, direction: out, clients: keep, every: 4s..8s, for: 300ms..5s }

@@ -8,7 +8,7 @@ network:
   latency: { heavy-tail: { min: 1ms, median: 10ms, max: 200ms } }
   loss: 1%
 faults:
-  - { crash: any, every: 1s..2s, back-after: 5ms..500ms }
+  - { crash: any, every: 1s..2s, for: 5ms..500ms }
   - { partition: random-halves, every: 1s..3s, for: 200ms..1s }
 settle: 3s
 check: [converges]

@@ -6,7 +6,7 @@ workload:
   cells: { operations: 100, within: 6s, keys: 16 }
 network: lan
 faults:
-  - { name: away, crash: n3, at: 500ms..1s, back-after: 4s }
+  - { name: away, crash: n3, at: 500ms..1s, for: 4s }
 settle: 4s
 check: [no resurrection]
 runs: 30

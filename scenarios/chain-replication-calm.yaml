@@ -5,7 +5,7 @@ workload:
   key-value: { operations: 50, within: 5s }
 network: lan
 faults:
-  - { name: failure, crash: head, at: 1s..2s, back-after: 1s..2s }
+  - { name: failure, crash: head, at: 1s..2s, for: 1s..2s }
 settle: 4s
 check: [linearizable, invariants]
 require: { answered: 95% }

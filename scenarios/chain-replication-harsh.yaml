@@ -9,9 +9,9 @@ network:
   loss: 1%
   duplicate: 3%
 faults:
-  - { name: server-down, crash: server, every: 2s..4s, back-after: 5ms..1500ms }
-  - { name: mid-write, crash: server, between: persists, every: 1s..3s, back-after: 5ms..200ms }
-  - { name: master-down, crash: leader, every: 3s..6s, back-after: 5ms..1s }
+  - { name: server-down, crash: server, every: 2s..4s, for: 5ms..1500ms }
+  - { name: mid-write, crash: server, between: persists, every: 1s..3s, for: 5ms..200ms }
+  - { name: master-down, crash: leader, every: 3s..6s, for: 5ms..1s }
   - { name: lonely-master, partition: leader, every: 4s..8s, for: 300ms..1s }
   - { name: cut-off, partition: server, clients: keep, every: 2s..4s, for: 500ms..2s }
   - { name: zombie, partition: server -> master, every: 2s..4s, for: 700ms..2s }

@@ -7,7 +7,7 @@ workload:
 network: lan
 faults:
   - { name: silent-tail, partition: server3 -> master, at: 1500ms, for: 2500ms }
-  - { name: fail-over, crash: leader, at: 1500ms, back-after: 2s }
+  - { name: fail-over, crash: leader, at: 1500ms, for: 2s }
 settle: 6s
 check: [linearizable]
 runs: 20

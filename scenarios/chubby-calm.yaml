@@ -6,7 +6,7 @@ workload:
   files: { operations: 60, within: 20s, hold: 20ms..200ms, write: resource }
 network: lan
 faults:
-  - { crash: server, every: 3s..6s, back-after: 200ms..1s }
+  - { crash: server, every: 3s..6s, for: 200ms..1s }
 settle: 8s
 check: [linearizable, invariants]
 require: { answered: 95% }

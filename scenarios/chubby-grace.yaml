@@ -6,7 +6,7 @@ workload:
   files: { operations: 40, within: 10s, hold: 10ms..50ms }
 network: lan
 faults:
-  - { name: no-majority, crash: majority, at: 2s..4s, back-after: 2s..3s }
+  - { name: no-majority, crash: majority, at: 2s..4s, for: 2s..3s }
 settle: 8s
 check: [linearizable, invariants]
 reach: [session in jeopardy, session came through jeopardy]

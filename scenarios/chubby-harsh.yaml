@@ -12,17 +12,17 @@ network:
 faults:
   - { name: nap, pause: holder, every: 4s..8s, for: 500ms..4s }
   - { name: asleep, pause: any, every: 5s..9s, for: 200ms..3s }
-  - { name: server-down, crash: server, every: 4s..8s, back-after: 5ms..1s }
-  - { name: master-down, crash: master, every: 5s..10s, back-after: 50ms..2s }
-  - { name: mid-write, crash: server, between: persists, every: 3s..6s, back-after: 5ms..300ms }
-  - { name: mid-send, crash: master, between: sends, every: 6s..12s, back-after: 20ms..1s }
+  - { name: server-down, crash: server, every: 4s..8s, for: 5ms..1s }
+  - { name: master-down, crash: master, every: 5s..10s, for: 50ms..2s }
+  - { name: mid-write, crash: server, between: persists, every: 3s..6s, for: 5ms..300ms }
+  - { name: mid-send, crash: master, between: sends, every: 6s..12s, for: 20ms..1s }
   - { name: lonely-master, partition: leader, with: one client, every: 5s..10s, for: 1s..3s }
   - { name: lonely-client, partition: one client, every: 5s..10s, for: 500ms..6s }
   - { name: deaf, partition: server, direction: in, every: 6s..12s, for: 300ms..1500ms }
   - { name: late-answer, hold: leader, direction: out, every: 5s..10s, for: 200ms..1500ms }
   - { name: late-write, hold: resource, direction: in, every: 5s..9s, for: 500ms..4s }
-  - { name: resource-down, crash: resource, every: 6s..12s, back-after: 5ms..500ms }
-  - { name: client-down, crash: one client, every: 10s..20s, back-after: 5ms..500ms }
+  - { name: resource-down, crash: resource, every: 6s..12s, for: 5ms..500ms }
+  - { name: client-down, crash: one client, every: 10s..20s, for: 5ms..500ms }
   - { operate: leader, order: transfer-leadership, every: 6s..12s }
   - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% } # leases tolerate clocks that differ by 1%
 longest-outage: 30s

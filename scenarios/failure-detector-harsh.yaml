@@ -9,8 +9,8 @@ network:
   loss: 2%
   duplicate: 3%
 faults:
-  - { crash: any, every: 500ms..2s, back-after: 20ms..3s }
-  - { name: mid-start, crash: any, between: effects, every: 1s..3s, back-after: 5ms..300ms }
+  - { crash: any, every: 500ms..2s, for: 20ms..3s }
+  - { name: mid-start, crash: any, between: effects, every: 1s..3s, for: 5ms..300ms }
   - { partition: any, every: 2s..4s, for: 300ms..2s }
   - { name: late, hold: any, direction: out, every: 2s..4s, for: 300ms..2s }
   - { name: doubled, duplicate: all, every: 2s..4s, for: 300ms..1s, share: 10%..50% }

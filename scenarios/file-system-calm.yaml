@@ -5,7 +5,7 @@ workload:
   records: { operations: 60, within: 6s }
 network: lan
 faults:
-  - { crash: chunkserver, every: 2s..4s, back-after: 700ms..1500ms }
+  - { crash: chunkserver, every: 2s..4s, for: 700ms..1500ms }
 settle: 4s
 check: [records-kept, invariants]
 reach: [chunk re-replicated]

@@ -9,9 +9,9 @@ network:
   loss: 1%
   duplicate: 3%
 faults:
-  - { crash: chunkserver, every: 2s..4s, back-after: 5ms..1500ms }
-  - { name: mid-write, crash: chunkserver, between: persists, every: 1s..3s, back-after: 5ms..200ms }
-  - { name: master-down, crash: master, every: 3s..6s, back-after: 5ms..300ms }
+  - { crash: chunkserver, every: 2s..4s, for: 5ms..1500ms }
+  - { name: mid-write, crash: chunkserver, between: persists, every: 1s..3s, for: 5ms..200ms }
+  - { name: master-down, crash: master, every: 3s..6s, for: 5ms..300ms }
   - { name: cut-off, partition: primary, every: 3s..6s, for: 300ms..1500ms }
   - { name: zombie, partition: chunkserver -> master, every: 2s..4s, for: 500ms..1500ms }
   - { name: late, hold: primary, direction: out, every: 3s..6s, for: 300ms..1500ms }

@@ -7,7 +7,7 @@ workload:
   topic: { operations: 30, within: 3s }
 network: lan
 faults:
-  - { name: dies-knowing, crash: leader, after: { send: ProduceResponse, nth: 1..12 }, back-after: 1s..2s }
+  - { name: dies-knowing, crash: leader, after: { send: ProduceResponse, nth: 1..12 }, for: 1s..2s }
 settle: 6s
 check: [acknowledged records are kept]
 reach: [second leader elected]

@@ -6,7 +6,7 @@ workload:
   topic: { operations: 80, within: 10s }
 network: lan
 faults:
-  - { crash: broker, every: 3s..6s, back-after: 200ms..1s }
+  - { crash: broker, every: 3s..6s, for: 200ms..1s }
 settle: 5s
 check: [invariants]
 require: { answered: 95% }

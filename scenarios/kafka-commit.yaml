@@ -7,7 +7,7 @@ workload:
   topic: { operations: 60, within: 8s, work: 50ms..300ms, mix: { send: 1, poll: 1 } }
 network: lan
 faults:
-  - { name: dies-at-work, crash: one client, every: 500ms..1500ms, back-after: 100ms..500ms }
+  - { name: dies-at-work, crash: one client, every: 500ms..1500ms, for: 100ms..500ms }
 settle: 6s
 check: [no record is skipped]
 reach: [member expired]

@@ -7,7 +7,7 @@ workload:
   topic: { operations: 30, within: 3s }
 network: lan
 faults:
-  - { name: power-cut, crash: [broker1, broker2, broker3], at: 1s..2s, back-after: 200ms..500ms }
+  - { name: power-cut, crash: [broker1, broker2, broker3], at: 1s..2s, for: 200ms..500ms }
 settle: 6s
 check: [acknowledged records are kept]
 runs: 50

@@ -7,7 +7,7 @@ workload:
   requests: { operations: 150, within: 10s, cost: 10ms..80ms }
 network: lan
 faults:
-  - { crash: worker, every: 2s..4s, back-after: 100ms..2s }
+  - { crash: worker, every: 2s..4s, for: 100ms..2s }
 settle: 3s
 check: [invariants]
 require: { answered: 98% }

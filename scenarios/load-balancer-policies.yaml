@@ -9,10 +9,10 @@ network:
   loss: 1%
   duplicate: 2%
 faults:
-  - { name: worker-down, crash: worker, every: 1s..3s, back-after: 5ms..1500ms }
+  - { name: worker-down, crash: worker, every: 1s..3s, for: 5ms..1500ms }
   - { name: asleep, pause: worker, every: 1s..3s, for: 200ms..1500ms }
-  - { name: balancer-down, crash: balancer, every: 4s..8s, back-after: 5ms..300ms }
-  - { name: mid-send, crash: balancer, between: sends, every: 4s..8s, back-after: 5ms..100ms }
+  - { name: balancer-down, crash: balancer, every: 4s..8s, for: 5ms..300ms }
+  - { name: mid-send, crash: balancer, between: sends, every: 4s..8s, for: 5ms..100ms }
   - { name: balancer-asleep, pause: balancer, every: 4s..8s, for: 50ms..600ms }
   - { name: cut-off, partition: worker, every: 2s..5s, for: 200ms..1500ms }
   - { name: deaf, partition: worker, direction: in, every: 3s..6s, for: 200ms..1500ms }

@@ -8,13 +8,13 @@ workload:
   requests: { operations: 40, within: 5s, cost: 5ms..60ms }
 network: lan
 faults:
-  - { crash: worker, at: 500ms..1500ms, back-after: 2s..3s }
+  - { crash: worker, at: 500ms..1500ms, for: 2s..3s }
 settle: 6s
 check: [invariants]
 runs: 50
 cases:
-  never-gives-back: { mutant: seed-article, expect: { violation: load is given back, within: 50 runs } }
-  ring-of-the-dead: { mutant: seed-article-2, check: [no request to the dead], expect: { violation: no request to the dead, within: 50 runs } }
-  monitors-nothing: { mutant: seed-article-3, expect: { violation: any, within: 50 runs } }
+  never-gives-back: { mutant: never-counts-down, expect: { violation: load is given back, within: 50 runs } }
+  ring-of-the-dead: { mutant: ring-ignores-deaths, check: [no request to the dead], expect: { violation: no request to the dead, within: 50 runs } }
+  monitors-nothing: { mutant: stays-with-the-dead, expect: { violation: any, within: 50 runs } }
   least-connections: { expect: valid }
   ring: { options: { policy: hash }, expect: valid }

@@ -6,7 +6,7 @@ workload:
   lock: { operations: 30, within: 20s, lease: 2s, hold: 50ms..300ms, write: resource }
 network: lan
 faults:
-  - { crash: server, every: 3s..6s, back-after: 200ms..1s }
+  - { crash: server, every: 3s..6s, for: 200ms..1s }
 settle: 6s
 check: [invariants]
 require: { answered: 95% }

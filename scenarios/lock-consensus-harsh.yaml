@@ -12,16 +12,16 @@ network:
 faults:
   - { name: nap, pause: holder, every: 2s..5s, for: 200ms..2s }
   - { name: asleep, pause: any, every: 4s..8s, for: 200ms..2s }
-  - { name: server-down, crash: server, every: 2s..4s, back-after: 5ms..1s }
-  - { name: leader-down, crash: leader, every: 4s..8s, back-after: 50ms..1s }
-  - { name: mid-write, crash: server, between: persists, every: 1s..3s, back-after: 5ms..300ms }
-  - { name: mid-send, crash: leader, between: sends, every: 4s..8s, back-after: 20ms..1s }
+  - { name: server-down, crash: server, every: 2s..4s, for: 5ms..1s }
+  - { name: leader-down, crash: leader, every: 4s..8s, for: 50ms..1s }
+  - { name: mid-write, crash: server, between: persists, every: 1s..3s, for: 5ms..300ms }
+  - { name: mid-send, crash: leader, between: sends, every: 4s..8s, for: 20ms..1s }
   - { name: lonely-leader, partition: leader, with: one client, every: 4s..8s, for: 300ms..1500ms }
   - { name: deaf, partition: server, direction: in, every: 4s..8s, for: 300ms..1500ms }
   - { name: late-answer, hold: leader, direction: out, every: 4s..8s, for: 200ms..1200ms }
   - { name: late-write, hold: resource, direction: in, every: 5s..9s, for: 300ms..1500ms }
-  - { name: resource-down, crash: resource, every: 4s..8s, back-after: 5ms..500ms }
-  - { name: client-down, crash: one client, every: 10s..20s, back-after: 5ms..500ms }
+  - { name: resource-down, crash: resource, every: 4s..8s, for: 5ms..500ms }
+  - { name: client-down, crash: one client, every: 10s..20s, for: 5ms..500ms }
   - { operate: leader, order: transfer-leadership, every: 6s..12s }
   - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% } # leases tolerate clocks that differ by 1%
 longest-outage: 30s

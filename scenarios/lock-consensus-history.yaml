@@ -10,12 +10,12 @@ network:
   loss: 1%
   duplicate: 3%
 faults:
-  - { crash: server, every: 1s..3s, back-after: 5ms..1s }
-  - { name: mid-write, crash: server, between: persists, every: 500ms..2s, back-after: 5ms..300ms }
+  - { crash: server, every: 1s..3s, for: 5ms..1s }
+  - { name: mid-write, crash: server, between: persists, every: 500ms..2s, for: 5ms..300ms }
   - { name: lonely-leader, partition: leader, with: one client, every: 3s..6s, for: 300ms..1500ms }
   - { name: late-leader, hold: leader, direction: out, every: 2s..5s, for: 400ms..900ms }
   - { pause: any, every: 2s..4s, for: 200ms..2s }
-  - { name: client-down, crash: one client, every: 5s..10s, back-after: 5ms..500ms }
+  - { name: client-down, crash: one client, every: 5s..10s, for: 5ms..500ms }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
 settle: 6s
 check: [linearizable, lease-lasts, invariants]

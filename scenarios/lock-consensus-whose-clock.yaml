@@ -6,8 +6,8 @@ workload:
   lock: { operations: 16, within: 20s, lease: 500ms, hold: 50ms..400ms, write: resource }
 network: lan
 faults:
-  - { name: holder-down, crash: holder, every: 1s..3s, back-after: 100ms..1s }
-  - { name: leader-down, crash: leader, every: 1s..3s, back-after: 100ms..1s }
+  - { name: holder-down, crash: holder, every: 1s..3s, for: 100ms..1s }
+  - { name: leader-down, crash: leader, every: 1s..3s, for: 100ms..1s }
   - { name: behind, partition: server, every: 1s..3s, for: 300ms..1s }
 settle: 8s
 check: [invariants]

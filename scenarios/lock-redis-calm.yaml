@@ -6,7 +6,7 @@ workload:
   lock: { operations: 30, within: 20s, lease: 3s, hold: 50ms..300ms, write: resource }
 network: lan
 faults:
-  - { crash: redis, every: 3s..6s, back-after: 50ms..500ms }
+  - { crash: redis, every: 3s..6s, for: 50ms..500ms }
 settle: 6s
 check: [invariants]
 require: { answered: 95% }

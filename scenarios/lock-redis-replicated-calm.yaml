@@ -7,7 +7,7 @@ workload:
   lock: { operations: 30, within: 20s, lease: 2s, hold: 50ms..300ms, write: resource }
 network: lan
 faults:
-  - { crash: redis, every: 3s..6s, back-after: 500ms..1500ms }
+  - { crash: redis, every: 3s..6s, for: 500ms..1500ms }
 settle: 6s
 check: [invariants]
 reach: [fail-over]

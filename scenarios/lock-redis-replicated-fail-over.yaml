@@ -9,7 +9,7 @@ faults:
   - name: dies-knowing
     crash: redis1
     before: { send: replicate, nth: 1..4 }
-    back-after: 1s..2s
+    for: 1s..2s
 settle: 20s
 reach: [fail-over]
 runs: 100

@@ -8,7 +8,7 @@ workload:
 network: lan
 faults:
   - { name: behind, hold: redis1 -> redis3, at: 0s, for: 10s }
-  - { name: dies-knowing, crash: redis1, when: { fact: acquired, nth: 1..4 }, back-after: 8s..12s }
+  - { name: dies-knowing, crash: redis1, when: { fact: acquired, nth: 1..4 }, for: 8s..12s }
   - { name: out-of-sight, partition: redis2 -> sentinel, when: { fact: acquired, nth: 1..4 }, for: 4s }
 settle: 20s
 runs: 100

@@ -6,7 +6,7 @@ workload:
   lock: { operations: 12, within: 12s, lease: 5s, hold: 500ms..2s, write: resource }
 network: lan
 faults:
-  - { name: restart, crash: redis, when: { fact: acquired, nth: 1..5 }, back-after: 100ms }
+  - { name: restart, crash: redis, when: { fact: acquired, nth: 1..5 }, for: 100ms }
 settle: 20s
 check: [mutual-exclusion, no-lost-write]
 runs: 100

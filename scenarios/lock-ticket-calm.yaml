@@ -6,7 +6,7 @@ workload:
   lock: { operations: 40, within: 15s, lease: 2s, hold: 50ms..400ms, write: resource }
 network: lan
 faults:
-  - { crash: server, every: 3s..6s, back-after: 50ms..500ms }
+  - { crash: server, every: 3s..6s, for: 50ms..500ms }
 settle: 8s
 check: [invariants]
 require: { answered: 85% }

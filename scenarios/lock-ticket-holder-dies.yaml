@@ -6,8 +6,8 @@ workload:
   lock: { operations: 20, within: 6s, lease: 1s, hold: 100ms..500ms, write: resource }
 network: lan
 faults:
-  - { name: dies-holding, crash: holder, when: { fact: acquired, nth: 1..4 }, back-after: 3s..6s }
-  - { name: dies-waiting, crash: one client, when: { fact: taken, nth: 2..6 }, back-after: 3s..6s }
+  - { name: dies-holding, crash: holder, when: { fact: acquired, nth: 1..4 }, for: 3s..6s }
+  - { name: dies-waiting, crash: one client, when: { fact: taken, nth: 2..6 }, for: 3s..6s }
 settle: 8s
 check: [invariants]
 runs: 100

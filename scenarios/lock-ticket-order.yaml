@@ -9,5 +9,5 @@ settle: 8s
 check: [invariants]
 runs: 100
 cases:
-  keeps-one-number: { aliases: [as-in-the-article], mutant: seed-article, check: [order-of-tickets], expect: { violation: order-of-tickets, within: 20 runs } }
+  keeps-one-number: { aliases: [as-in-the-article], mutant: keeps-one-number, check: [order-of-tickets], expect: { violation: order-of-tickets, within: 20 runs } }
   a-number-for-each-turn: { expect: valid, require: { answered: 95% } }

@@ -6,7 +6,7 @@ workload:
   lock: { operations: 30, within: 20s, lease: 1s, hold: 50ms..300ms, write: resource }
 network: lan
 faults:
-  - { crash: server, every: 4s..8s, back-after: 50ms..1s }
+  - { crash: server, every: 4s..8s, for: 50ms..1s }
 settle: 6s
 check: [invariants]
 require: { answered: 90% }

@@ -7,15 +7,15 @@ workload:
   lock: { operations: 12, within: 6s, lease: 2s, hold: 500ms..1500ms, write: resource }
 network: lan
 faults:
-  - { name: dies-knowing, crash: coordinator, when: { fact: acquired, nth: 1..4 }, back-after: 2s..4s }
+  - { name: dies-knowing, crash: coordinator, when: { fact: acquired, nth: 1..4 }, for: 2s..4s }
 settle: 20s
 runs: 100
 cases:
-  token-never-expires: { aliases: [as-in-the-article], mutant: seed-article, check: [mutual-exclusion], expect: { violation: mutual-exclusion, within: 50 runs } }
+  token-never-expires: { aliases: [as-in-the-article], mutant: token-never-expires, check: [mutual-exclusion], expect: { violation: mutual-exclusion, within: 50 runs } }
   token-never-expires-fenced:
     aliases: [as-in-the-article-fenced]
     # tokens carry epochs here, so the write of the older holder is rejected
-    mutant: seed-article
+    mutant: token-never-expires
     check: [no-lost-write, tokens-grow]
     expect: valid
   waits-for-a-lease: { check: [invariants], expect: valid }

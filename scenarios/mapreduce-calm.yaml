@@ -6,7 +6,7 @@ workload:
   word-count: { operations: 30, within: 10s }
 network: lan
 faults:
-  - { crash: worker, every: 3s..6s, back-after: 200ms..1s }
+  - { crash: worker, every: 3s..6s, for: 200ms..1s }
 settle: 5s
 check: [invariants]
 require: { answered: 95% }

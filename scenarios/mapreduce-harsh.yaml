@@ -9,10 +9,10 @@ network:
   loss: 1%
   duplicate: 3%
 faults:
-  - { name: worker-down, crash: worker, every: 1s..3s, back-after: 5ms..1500ms }
-  - { name: mid-send, crash: worker, between: sends, every: 1s..3s, back-after: 5ms..300ms }
-  - { name: master-down, crash: master, every: 3s..6s, back-after: 50ms..1s }
-  - { name: storage-down, crash: storage, every: 5s..10s, back-after: 5ms..300ms }
+  - { name: worker-down, crash: worker, every: 1s..3s, for: 5ms..1500ms }
+  - { name: mid-send, crash: worker, between: sends, every: 1s..3s, for: 5ms..300ms }
+  - { name: master-down, crash: master, every: 3s..6s, for: 50ms..1s }
+  - { name: storage-down, crash: storage, every: 5s..10s, for: 5ms..300ms }
   - { name: straggler, pause: worker, every: 1s..3s, for: 200ms..1500ms }
   - { name: master-asleep, pause: master, every: 3s..6s, for: 200ms..1500ms }
   - { name: cut-off, partition: worker, every: 2s..4s, for: 200ms..1500ms }

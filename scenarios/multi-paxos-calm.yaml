@@ -6,7 +6,7 @@ workload:
   key-value: { operations: 60, within: 10s, keys: 3 }
 network: lan
 faults:
-  - { crash: any, every: 3s..5s, back-after: 200ms..1s }
+  - { crash: any, every: 3s..5s, for: 200ms..1s }
 settle: 3s
 check: [linearizable, invariants]
 require: { answered: 95% }

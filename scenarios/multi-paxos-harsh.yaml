@@ -10,10 +10,10 @@ network:
   loss: 2%
   duplicate: 3%
 faults:
-  - { crash: any, every: 1500ms..3s, back-after: 5ms..1s }
-  - { name: blink, crash: any, every: 800ms..2s, back-after: 5ms..40ms }
-  - { name: mid-write, crash: any, between: persists, every: 700ms..1500ms, back-after: 5ms..100ms }
-  - { name: mid-send, crash: leader, between: sends, every: 2s..4s, back-after: 20ms..600ms }
+  - { crash: any, every: 1500ms..3s, for: 5ms..1s }
+  - { name: blink, crash: any, every: 800ms..2s, for: 5ms..40ms }
+  - { name: mid-write, crash: any, between: persists, every: 700ms..1500ms, for: 5ms..100ms }
+  - { name: mid-send, crash: leader, between: sends, every: 2s..4s, for: 20ms..600ms }
   - { name: lonely-leader, partition: leader, with: one client, every: 2s..4s, for: 300ms..800ms }
   - { name: deaf, partition: any, direction: in, every: 3s..6s, for: 200ms..800ms }
   - { partition: random-halves, every: 3s..6s, for: 200ms..800ms }

@@ -9,7 +9,7 @@ network: { latency: 200us..1ms }
 faults:
   - { name: one-hears-no-leader, partition: [[n1], [n3]], at: 800ms, for: 5s } # n2 hears both
   - { name: lonely-leader, partition: leader, with: one client, every: 700ms..1s, for: 500ms }
-  - { name: restarts, crash: n2, every: 200ms..400ms, back-after: 2ms..5ms }
+  - { name: restarts, crash: n2, every: 200ms..400ms, for: 2ms..5ms }
 settle: 4s
 check: [linearizable, invariants]
 runs: 60

@@ -6,7 +6,7 @@ workload:
   propose: { operations: 40, within: 10s, decisions: 16, values: unique }
 network: lan
 faults:
-  - { crash: any, every: 2s..4s, back-after: 100ms..500ms }
+  - { crash: any, every: 2s..4s, for: 100ms..500ms }
 settle: 3s
 check: [linearizable, invariants]
 require: { answered: 95% }

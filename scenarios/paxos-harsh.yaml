@@ -9,10 +9,10 @@ network:
   loss: 8%
   duplicate: 5%
 faults:
-  - { crash: any, every: 1s..2s, back-after: 5ms..300ms }
-  - { name: forgetful, crash: acceptor, every: 400ms..1s, back-after: 5ms..60ms }
-  - { name: mid-vote, crash: acceptor, between: persists, every: 500ms..1500ms, back-after: 5ms..60ms }
-  - { name: mid-proposal, crash: proposer, between: sends, every: 300ms..1s, back-after: 5ms..100ms }
+  - { crash: any, every: 1s..2s, for: 5ms..300ms }
+  - { name: forgetful, crash: acceptor, every: 400ms..1s, for: 5ms..60ms }
+  - { name: mid-vote, crash: acceptor, between: persists, every: 500ms..1500ms, for: 5ms..60ms }
+  - { name: mid-proposal, crash: proposer, between: sends, every: 300ms..1s, for: 5ms..100ms }
   - name: three-presidents # none of them receives a higher number
     partition: [proposer3 -> proposer2, proposer3 -> proposer1, proposer2 -> proposer1]
     every: 1s..2s

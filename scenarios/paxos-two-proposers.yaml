@@ -13,18 +13,18 @@ cases:
   no-proposal-numbers:
     aliases: [article-1]
     description: without proposal numbers and promises, a second proposer overwrites the value of a majority
-    mutant: seed-article
+    mutant: no-proposal-numbers
     check: [linearizable]
     expect: { violation: linearizable, within: 50 runs }
   one-acceptance-decides:
     aliases: [article-2]
     description: a single acceptance counts as a decision, so each proposer decides its own value
-    mutant: seed-article-2
+    mutant: one-acceptance-decides
     check: [linearizable]
     expect: { violation: linearizable, within: 50 runs }
   never-decides:
     aliases: [article-3]
     description: proposals are looked up with the wrong key and never found, so nothing is ever decided
-    mutant: seed-article-3
+    mutant: never-decides
     check: [linearizable]
     expect: { violation: liveness, within: 1 runs }

@@ -6,9 +6,9 @@ workload:
   propose: { operations: 30, within: 4s, decisions: 10, values: unique, spread: 400ms }
 network: lan
 faults:
-  - { name: forgetful, crash: acceptor, every: 100ms..300ms, back-after: 5ms..50ms }
+  - { name: forgetful, crash: acceptor, every: 100ms..300ms, for: 5ms..50ms }
   - { name: late-acceptor, hold: acceptor, direction: in, every: 300ms..600ms, for: 100ms..400ms }
-  - { name: dies-knowing, crash: president, every: 300ms..600ms, back-after: 50ms..200ms }
+  - { name: dies-knowing, crash: president, every: 300ms..600ms, for: 50ms..200ms }
 settle: 5s
 check: [linearizable, invariants]
 runs: 200

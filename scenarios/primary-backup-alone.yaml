@@ -6,17 +6,17 @@ workload:
   key-value: { operations: 60, within: 6s, keys: 2, mix: { read: 3, write: 2, cas: 1 } }
 network: lan
 faults:
-  - { name: falls, crash: any, every: 300ms..1s, back-after: 5ms..100ms }
+  - { name: falls, crash: any, every: 300ms..1s, for: 5ms..100ms }
 settle: 2s
 check: [linearizable]
 runs: 60
 cases:
   remembers: { expect: valid }
   from-a-backup:
-    faults: [{ name: falls, old-disk: any, every: 300ms..1s, back-after: 5ms..100ms, beyond: true }]
+    faults: [{ name: falls, old-disk: any, every: 300ms..1s, for: 5ms..100ms, beyond: true }]
     expect: { violation: linearizable, within: 50 runs }
   syncs-that-lie:
     faults:
       - { lost-sync: any, beyond: true }
-      - { name: falls, crash: any, every: 300ms..1s, back-after: 5ms..100ms }
+      - { name: falls, crash: any, every: 300ms..1s, for: 5ms..100ms }
     expect: { violation: linearizable, within: 50 runs }

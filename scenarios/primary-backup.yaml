@@ -6,7 +6,7 @@ workload:
   key-value: { operations: 60, within: 6s, keys: 2, mix: { read: 3, write: 2, cas: 1 } }
 network: lan
 faults:
-  - { crash: primary, every: 1s..3s, back-after: 100ms..1s }
+  - { crash: primary, every: 1s..3s, for: 100ms..1s }
   - { partition: primary, every: 1s..3s, for: 300ms..1s }
 settle: 2s
 check: [linearizable]

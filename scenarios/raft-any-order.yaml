@@ -12,7 +12,7 @@ faults:
   - { name: boss, operate: leader, order: any, every: 300ms..1500ms }
   - { name: moves, operate: leader, order: [add-server, remove-server], every: 500ms..2s }
   - { name: to-the-wrong-one, operate: any, order: any, every: 1s..3s }
-  - { crash: any, every: 1s..3s, back-after: 5ms..500ms }
+  - { crash: any, every: 1s..3s, for: 5ms..500ms }
   - { name: islands, partition: zones, every: 2s..4s, for: 200ms..800ms }
   - { name: upgrade, rolling-restart: majority, at: 1s..3s, down: 20ms..200ms }
 settle: 5s

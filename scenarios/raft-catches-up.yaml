@@ -18,5 +18,5 @@ cases:
     nodes: 3
     options: { snapshot-every: 0, pre-vote: true }
     faults:
-      - { crash: n3, disk: wipe, at: 2s, back-after: 100ms, beyond: true }
+      - { crash: n3, disk: wipe, at: 2s, for: 100ms, beyond: true }
     expect: { violation: after committed eventually applied per index by all, within: 30 runs }

@@ -15,8 +15,8 @@ faults:
   - { name: goes, operate: leader, order: remove-server, every: 1s..3s }
   - { name: anew, operate: leader, order: replace-servers, every: 1s..3s }
   - { name: hands-over, operate: leader, order: transfer-leadership, every: 500ms..2s }
-  - { crash: any, every: 1s..3s, back-after: 5ms..500ms }
-  - { name: mid-write, crash: any, between: persists, every: 500ms..1s, back-after: 5ms..200ms }
+  - { crash: any, every: 1s..3s, for: 5ms..500ms }
+  - { name: mid-write, crash: any, between: persists, every: 500ms..1s, for: 5ms..200ms }
   - { name: lonely-leader, partition: leader, every: 2s..4s, for: 200ms..1s }
   - { name: deaf, partition: any, direction: in, every: 3s..6s, for: 200ms..800ms }
   - { partition: random-halves, every: 2s..4s, for: 200ms..1s }

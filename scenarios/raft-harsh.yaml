@@ -10,9 +10,9 @@ network:
   loss: 1%
   duplicate: 3%
 faults:
-  - { crash: any, every: 1s..3s, back-after: 5ms..1s }
-  - { name: mid-write, crash: any, between: persists, every: 300ms..1s, back-after: 5ms..300ms }
-  - { name: mid-send, crash: leader, between: sends, every: 2s..5s, back-after: 20ms..1s }
+  - { crash: any, every: 1s..3s, for: 5ms..1s }
+  - { name: mid-write, crash: any, between: persists, every: 300ms..1s, for: 5ms..300ms }
+  - { name: mid-send, crash: leader, between: sends, every: 2s..5s, for: 20ms..1s }
   - { name: lonely-leader, partition: leader, every: 3s..6s, for: 300ms..1500ms }
   - { name: deaf, partition: any, direction: in, every: 3s..6s, for: 300ms..1500ms }
   - { partition: random-halves, every: 3s..6s, for: 300ms..1500ms }

@@ -14,7 +14,7 @@ faults:
   - { slow-lane: all, at: 0s..2s, for: 2s..4s }
   - { name: burst, duplicate: any, every: 1s..3s, for: 200ms..1s, copies: 2..5 }
   - { name: echo, duplicate: all, share: 2%..10%, at: 0s..1s, for: 3s..5s, late: 200ms..3s }
-  - { crash: any, every: 1s..3s, back-after: 5ms..500ms } # a replayed message may reach a restarted server
+  - { crash: any, every: 1s..3s, for: 5ms..500ms } # a replayed message may reach a restarted server
   - { swizzle: minority, at: 1s..4s, for: 500ms..2s }
   - { name: holes, partition: partial, every: 2s..4s, for: 200ms..800ms }
 settle: 4s

@@ -10,9 +10,9 @@ network:
   loss: 1%
   duplicate: 10%
 faults:
-  - { crash: any, every: 1s..3s, back-after: 5ms..500ms }
-  - { name: mid-write, crash: any, between: persists, every: 300ms..1s, back-after: 5ms..200ms }
-  - { name: mid-send, crash: leader, between: sends, every: 1s..3s, back-after: 20ms..300ms }
+  - { crash: any, every: 1s..3s, for: 5ms..500ms }
+  - { name: mid-write, crash: any, between: persists, every: 300ms..1s, for: 5ms..200ms }
+  - { name: mid-send, crash: leader, between: sends, every: 1s..3s, for: 20ms..300ms }
   - { name: left-behind, partition: any, every: 2s..4s, for: 300ms..1s }
   - { name: deaf, partition: any, direction: in, every: 3s..6s, for: 300ms..800ms }
   - { name: late-in, hold: any, direction: in, clients: keep, every: 2s..5s, for: 200ms..800ms }

@@ -11,9 +11,9 @@ network:
   duplicate: 5%
 faults:
   - { name: hands-over, operate: leader, order: transfer-leadership, every: 300ms..1s }
-  - { crash: any, every: 1s..3s, back-after: 5ms..500ms }
-  - { name: mid-write, crash: any, between: persists, every: 500ms..1s, back-after: 5ms..200ms }
-  - { name: mid-send, crash: leader, between: sends, every: 2s..4s, back-after: 20ms..500ms }
+  - { crash: any, every: 1s..3s, for: 5ms..500ms }
+  - { name: mid-write, crash: any, between: persists, every: 500ms..1s, for: 5ms..200ms }
+  - { name: mid-send, crash: leader, between: sends, every: 2s..4s, for: 20ms..500ms }
   - { name: lonely-leader, partition: leader, every: 3s..6s, for: 200ms..800ms }
   - { name: deaf, partition: any, direction: in, every: 3s..6s, for: 200ms..800ms }
   - { name: late-out, hold: any, direction: out, clients: keep, every: 2s..4s, for: 200ms..1s }

@@ -17,10 +17,10 @@ cases:
   commits-without-copies:
     aliases: [article-1]
     description: a leader answers before another server has a copy, so its client loses acknowledged writes
-    mutant: seed-article
+    mutant: commits-without-copies
     expect: { violation: any, within: 100 runs }
   leads-without-votes:
     aliases: [article-2]
     description: a server becomes leader without votes and commits with a single copy, so there are two leaders and two logs
-    mutant: seed-article-2
+    mutant: leads-without-votes
     expect: { violation: any, within: 100 runs }

@@ -6,7 +6,7 @@ workload:
   lock: { operations: 30, within: 20s, lease: 2s, hold: 50ms..300ms, write: resource }
 network: lan
 faults:
-  - { crash: redis, every: 2s..4s, back-after: 50ms..1s }
+  - { crash: redis, every: 2s..4s, for: 50ms..1s }
 settle: 6s
 check: [invariants]
 require: { answered: 95% }

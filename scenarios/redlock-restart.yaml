@@ -7,7 +7,7 @@ workload:
 network: lan
 faults:
   - { name: out-of-reach, partition: [[redis4, redis5], [c1]], at: 0s, for: 20s }
-  - { name: restart, crash: redis3, when: { fact: acquired, by: c1, nth: 1..3 }, back-after: 100ms }
+  - { name: restart, crash: redis3, when: { fact: acquired, by: c1, nth: 1..3 }, for: 100ms }
 settle: 20s
 check: [mutual-exclusion, no-lost-write]
 runs: 100

@@ -6,8 +6,8 @@ workload:
   requests: { operations: 80, within: 10s, cost: 5ms..50ms }
 network: lan
 faults:
-  - { crash: instance, every: 2s..4s, back-after: 200ms..2s }
-  - { crash: registry, every: 4s..6s, back-after: 200ms..1s }
+  - { crash: instance, every: 2s..4s, for: 200ms..2s }
+  - { crash: registry, every: 4s..6s, for: 200ms..1s }
 settle: 5s
 check: [invariants]
 require: { answered: 95% }

@@ -9,9 +9,9 @@ network:
   loss: 2%
   duplicate: 2%
 faults:
-  - { name: instance-down, crash: instance, every: 1s..3s, back-after: 5ms..3s }
-  - { name: registry-down, crash: registry, every: 2s..5s, back-after: 5ms..2s }
-  - { name: client-down, crash: one client, every: 5s..10s, back-after: 5ms..500ms }
+  - { name: instance-down, crash: instance, every: 1s..3s, for: 5ms..3s }
+  - { name: registry-down, crash: registry, every: 2s..5s, for: 5ms..2s }
+  - { name: client-down, crash: one client, every: 5s..10s, for: 5ms..500ms }
   - { name: asleep, pause: any, every: 2s..4s, for: 200ms..3s }
   - { name: nap, pause: one client, every: 3s..6s, for: 200ms..3s }
   - { name: cut-off, partition: instance, every: 2s..5s, for: 200ms..2s }

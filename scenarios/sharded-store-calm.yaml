@@ -7,7 +7,7 @@ workload:
   list-append: { operations: 40, within: 5s, keys: 6 }
 network: lan
 faults:
-  - { crash: any, every: 2s..4s, back-after: 200ms..1s }
+  - { crash: any, every: 2s..4s, for: 200ms..1s }
 settle: 5s
 check: [strict-serializable, invariants]
 reach: [shard moved, transaction across groups]

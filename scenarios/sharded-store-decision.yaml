@@ -6,7 +6,7 @@ workload:
   list-append: { operations: 20, within: 2s, keys: 5 }
 network: lan
 faults:
-  - { name: dies-knowing, crash: coordinator, after: { send: Decision, nth: 1..40 }, back-after: 1s..2s }
+  - { name: dies-knowing, crash: coordinator, after: { send: Decision, nth: 1..40 }, for: 1s..2s }
 settle: 6s
 check: [atomic commit]
 runs: 50

@@ -9,9 +9,9 @@ network:
   loss: 1%
   duplicate: 3%
 faults:
-  - { crash: any, every: 2s..4s, back-after: 5ms..1s }
-  - { name: mid-write, crash: any, between: persists, every: 1s..3s, back-after: 5ms..300ms }
-  - { name: mid-send, crash: coordinator, between: sends, every: 2s..4s, back-after: 20ms..500ms }
+  - { crash: any, every: 2s..4s, for: 5ms..1s }
+  - { name: mid-write, crash: any, between: persists, every: 1s..3s, for: 5ms..300ms }
+  - { name: mid-send, crash: coordinator, between: sends, every: 2s..4s, for: 20ms..500ms }
   - { name: lonely, partition: coordinator, every: 3s..6s, for: 300ms..1s }
   - { partition: random-halves, every: 4s..8s, for: 300ms..1s }
   - { name: late, hold: any, direction: out, every: 3s..6s, for: 300ms..1s }

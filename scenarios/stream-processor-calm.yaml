@@ -5,7 +5,7 @@ workload:
   events: { operations: 60, within: 5s }
 network: lan
 faults:
-  - { crash: taskmanager, every: 2s..3s, back-after: 200ms..1s }
+  - { crash: taskmanager, every: 2s..3s, for: 200ms..1s }
 settle: 3s
 check: [sequential-output, invariants]
 reach: [restored from a checkpoint]

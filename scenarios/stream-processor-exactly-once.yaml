@@ -5,7 +5,7 @@ workload:
   events: { operations: 40, within: 2s }
 network: lan
 faults:
-  - { name: mid-checkpoint, crash: jobmanager, before: { write: checkpoint, nth: 2..5 }, back-after: 200ms }
+  - { name: mid-checkpoint, crash: jobmanager, before: { write: checkpoint, nth: 2..5 }, for: 200ms }
 settle: 3s
 check: [sequential-output]
 runs: 30

@@ -9,10 +9,10 @@ network:
   loss: 3%
   duplicate: 3%
 faults:
-  - { crash: taskmanager, every: 1s..2s, back-after: 5ms..1s }
-  - { name: mid-send, crash: taskmanager, between: sends, every: 2s..4s, back-after: 5ms..300ms }
-  - { name: manager-down, crash: jobmanager, every: 2s..5s, back-after: 5ms..300ms }
-  - { name: broker-down, crash: broker, between: persists, every: 2s..5s, back-after: 5ms..300ms }
+  - { crash: taskmanager, every: 1s..2s, for: 5ms..1s }
+  - { name: mid-send, crash: taskmanager, between: sends, every: 2s..4s, for: 5ms..300ms }
+  - { name: manager-down, crash: jobmanager, every: 2s..5s, for: 5ms..300ms }
+  - { name: broker-down, crash: broker, between: persists, every: 2s..5s, for: 5ms..300ms }
   - { name: zombie, partition: taskmanager -> jobmanager, every: 3s..6s, for: 500ms..1500ms }
   - { name: late, hold: taskmanager, direction: out, every: 2s..4s, for: 200ms..1500ms }
   - { name: asleep, pause: taskmanager, every: 3s..6s, for: 200ms..1s }

@@ -9,7 +9,7 @@ network:
   loss: 2%
   duplicate: 3%
 faults:
-  - { crash: any, every: 500ms..2s, back-after: 20ms..3s }
+  - { crash: any, every: 500ms..2s, for: 20ms..3s }
   - { partition: any, every: 2s..4s, for: 300ms..3s }
   - { name: one-way, hold: any, direction: out, every: 2s..4s, for: 300ms..2s }
   - { name: doubled, duplicate: all, every: 2s..4s, for: 300ms..1s, share: 10%..50% }

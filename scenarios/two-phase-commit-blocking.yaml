@@ -10,7 +10,7 @@ faults:
   - name: dead-coordinator
     crash: coordinator
     before: { send: commit, nth: 2 }  # one participant has received the commit, and one or two have not
-    back-after: 4s
+    for: 4s
 settle: 8s
 check: [linearizable, invariants]
 runs: 50
@@ -24,6 +24,6 @@ cases:
     expect: valid
   a-coordinator-that-soon-is-back:    # the limit is then its restart time and one request
     options: { cooperative: false }
-    faults: { dead-coordinator: { before: { send: commit, nth: 1 }, back-after: 500ms } }
+    faults: { dead-coordinator: { before: { send: commit, nth: 1 }, for: 500ms } }
     reach: [in-doubt participant]
     expect: valid

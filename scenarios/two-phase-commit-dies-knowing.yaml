@@ -8,7 +8,7 @@ faults:
   - name: dies-knowing
     crash: coordinator
     before: { send: commit, nth: 2 }
-    back-after: 3s..6s
+    for: 3s..6s
   - { hold: participant1 -> participant2, every: 2s..4s, for: 500ms..2s }
 settle: 10s
 check: [atomicity, linearizable, decided]     # the bank is one object with all its accounts

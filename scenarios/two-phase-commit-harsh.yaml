@@ -9,11 +9,11 @@ network:
   loss: 1%
   duplicate: 3%
 faults:
-  - { name: forgetful, crash: participant, every: 2s..4s, back-after: 5ms..1s }
-  - { name: blink, crash: participant, every: 150ms..500ms, back-after: 5ms..40ms }
-  - { name: mid-vote, crash: participant, between: persists, every: 400ms..1200ms, back-after: 5ms..100ms }
-  - { crash: coordinator, every: 2s..5s, back-after: 5ms..600ms }
-  - { name: mid-decision, crash: coordinator, between: sends, every: 500ms..1500ms, back-after: 5ms..200ms }
+  - { name: forgetful, crash: participant, every: 2s..4s, for: 5ms..1s }
+  - { name: blink, crash: participant, every: 150ms..500ms, for: 5ms..40ms }
+  - { name: mid-vote, crash: participant, between: persists, every: 400ms..1200ms, for: 5ms..100ms }
+  - { crash: coordinator, every: 2s..5s, for: 5ms..600ms }
+  - { name: mid-decision, crash: coordinator, between: sends, every: 500ms..1500ms, for: 5ms..200ms }
   - { partition: participant, every: 2s..4s, for: 100ms..800ms }
   - { name: lonely-coordinator, partition: coordinator, every: 4s..8s, for: 100ms..500ms }
   - { name: late, hold: participant, clients: keep, every: 1s..2s, for: 100ms..800ms }

@@ -6,7 +6,7 @@ workload:
   znodes: { operations: 60, within: 15s, hold: 10ms..100ms, write: resource }
 network: lan
 faults:
-  - { crash: server, every: 3s..5s, back-after: 200ms..1s }
+  - { crash: server, every: 3s..5s, for: 200ms..1s }
 settle: 6s
 check: [linearizable, invariants]
 require: { answered: 95% }

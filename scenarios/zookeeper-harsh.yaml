@@ -9,9 +9,9 @@ network:
   loss: 1%
   stream-timeout: 400ms # like ZooKeeper's sockets, after the sync limit
 faults:
-  - { crash: server, every: 3s..6s, back-after: 5ms..1s }
-  - { name: mid-write, crash: server, between: persists, every: 700ms..3s, back-after: 5ms..300ms }
-  - { name: mid-send, crash: leader, between: sends, every: 3s..6s, back-after: 20ms..500ms }
+  - { crash: server, every: 3s..6s, for: 5ms..1s }
+  - { name: mid-write, crash: server, between: persists, every: 700ms..3s, for: 5ms..300ms }
+  - { name: mid-send, crash: leader, between: sends, every: 3s..6s, for: 20ms..500ms }
   - { name: lonely-leader, partition: leader, every: 4s..8s, for: 300ms..1s }
   - { name: deaf, partition: server, direction: in, every: 4s..8s, for: 300ms..1s }
   - { partition: random-halves, every: 4s..8s, for: 300ms..1s }
@@ -21,7 +21,7 @@ faults:
   - { name: asleep, pause: server, every: 3s..6s, for: 200ms..1s }
   - { name: nap, pause: holder, when: { fact: acquired, nth: 1..6 }, for: 2s..4s }
   - { name: lonely-client, partition: one client, every: 5s..10s, for: 500ms..4s }
-  - { name: client-down, crash: one client, every: 3s..8s, back-after: 5ms..500ms }
+  - { name: client-down, crash: one client, every: 3s..8s, for: 5ms..500ms }
   - { clock-drift: any, every: 3s..6s, for: 1s..3s }
 longest-outage: 30s
 settle: 10s

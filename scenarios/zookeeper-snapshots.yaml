@@ -9,8 +9,8 @@ network:
   latency: { heavy-tail: { min: 1ms, median: 4ms, max: 200ms } }
   stream-timeout: 400ms
 faults:
-  - { crash: server, every: 2s..4s, back-after: 5ms..1s }
-  - { name: mid-write, crash: server, between: persists, every: 700ms..2s, back-after: 5ms..300ms }
+  - { crash: server, every: 2s..4s, for: 5ms..1s }
+  - { name: mid-write, crash: server, between: persists, every: 700ms..2s, for: 5ms..300ms }
   - { name: lonely-leader, partition: leader, every: 3s..6s, for: 300ms..1s }
   - { name: away, partition: server, every: 2s..4s, for: 500ms..1500ms }
   - { disconnect: server <-> server, every: 2s..5s }

@@ -100,7 +100,7 @@ function storyOf(...args: Parameters<typeof setUp>): Promise<string> {
   });
 }
 
-const crashes = "faults: [{ crash: n1, between: persists, every: 100ms..300ms, back-after: 5ms }]";
+const crashes = "faults: [{ crash: n1, between: persists, every: 100ms..300ms, for: 5ms }]";
 
 describe("an async protocol", () => {
   it("passes if it is correct", async () => {

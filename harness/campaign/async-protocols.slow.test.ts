@@ -60,7 +60,7 @@ it("shows the step that sent a response before its write was durable", async () 
   );
   const more = [
     "nodes: 2\nruns: 60\ninvariants: [{ agree: given.to, per: number }]",
-    "faults: [{ crash: n1, every: 100ms..300ms, back-after: 1ms }]",
+    "faults: [{ crash: n1, every: 100ms..300ms, for: 1ms }]",
   ];
   write("early.yaml", scenarioOf("early.js", more.join("\n")));
   const { said } = await run("early.yaml", "--bail");

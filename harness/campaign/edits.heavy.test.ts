@@ -23,7 +23,7 @@ function prepared(...given: Parameters<typeof load>) {
   return prepare(scenario, catalogue);
 }
 
-const crashes = "faults: [{ crash: any, between: handlers, every: 300ms..900ms, back-after: 50ms }]";
+const crashes = "faults: [{ crash: any, between: handlers, every: 300ms..900ms, for: 50ms }]";
 
 describe("a correct engine", () => {
   it("passes under the tolerated faults", () => {
@@ -64,7 +64,7 @@ describe("a correct engine", () => {
 
   it("is not blamed for the time in which its disk is slow", () => {
     const faults =
-      "faults: [{ slow-sync: all, extra: 2s, at: 0s, for: 4s }, { crash: any, between: handlers, every: 300ms..900ms, back-after: 50ms }]";
+      "faults: [{ slow-sync: all, extra: 2s, at: 0s, for: 4s }, { crash: any, between: handlers, every: 300ms..900ms, for: 50ms }]";
     expect(campaign({ savesAfterMs: 300 }, "saved: after 500ms", faults).failures).toEqual([]);
   });
 

@@ -64,7 +64,7 @@ nodes: { proposer: 2, acceptor: 3, learner: 1 }
 clients: 2
 workload: { propose: { operations: 20, within: 2s, decisions: 4 } }
 faults:
-  - { crash: acceptor, every: 10ms..30ms, back-after: 1ms..5ms }
+  - { crash: acceptor, every: 10ms..30ms, for: 1ms..5ms }
 runs: 40
 `;
     const campaign = runInProcess(loadScenario(text, "many.yaml", catalogue), catalogue);

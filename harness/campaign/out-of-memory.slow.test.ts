@@ -1,7 +1,7 @@
 /** Runs that fill the memory or do too much in one handler end in time, and cost no other scenario. On the built dist/. */
 
 import { spawnSync } from "node:child_process";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { environment, processOf } from "../dev/testing/command.ts";
@@ -34,15 +34,6 @@ it("a full heap gives no verdict, names the node, the seed and the last line, an
     status: 3,
     out: expect.stringMatching(message),
   });
-});
-
-it("a counterexample of an earlier release still shows it as a violation", () => {
-  environment["NODE_OPTIONS"] = "--max-old-space-size=200";
-  const plan = [1, 2, 3].map((n) => `  - { id: o${n}, client: c1, at: ${n}00ms, f: request, cost: 10 }\n`).join("");
-  const head =
-    "format: 10\napp: ./eats.app.js\nclients: 1\nworkload: { requests: { operations: 4, within: 1s } }\nseed: -1000\nheal: 1s\n";
-  writeFileSync(join(folder, "old.yaml"), `${head}faults: []\nplan:\n${plan}`);
-  expect(processOf(folder, ["replay", "old.yaml"])).toMatchObject({ status: 1, codes: ["out-of-memory"] });
 });
 
 // Only Linux shows a process its limits.

@@ -137,7 +137,7 @@ describe("the variations of two outages", () => {
     expect(Math.max(...durationsUs)).toBe(limitUs);
   });
 
-  it.each(["pause: any, for", "crash: any, back-after"])("get their limit from the scenario's `%s`", (item) => {
+  it.each(["pause: any, for", "crash: any, for"])("get their limit from the scenario's `%s`", (item) => {
     const load = (yaml: string) => loadScenario(yaml, "a.yaml", store());
     const origin = load(`${head}\nfaults: [{ name: nap, every: 100ms, ${item}: 10ms..120ms }]`);
     expect(longestDurations(origin, load(text), store())).toEqual({ nap: 120_000 });

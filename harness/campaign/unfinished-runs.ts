@@ -3,7 +3,6 @@
  * violations of the contract, except for the lack of memory: how much there is depends on the machine, so such a run has no verdict.
  */
 
-import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
 import { emptyRun, isUnfinished, untracedFailure } from "../run/failure/unfinished.ts";
 import type { Run } from "../run/run.ts";
@@ -71,7 +70,7 @@ function unfinishedRun(
   };
   const sentence = `${what}${advice[code as keyof typeof advice] ?? ""}`;
   const run = { ...emptyRun(seed, { family: "contract", check: code, sentence, code, data, atUs }), events: event };
-  if (code !== "out-of-memory" || legacyOf(scenario.format ?? latestFormat).memoryIsViolation) return run;
+  if (code !== "out-of-memory") return run;
   const { violation: _, ...rest } = run;
   const lastLine = printed.length === 0 ? "" : `; it printed last: ${printed.at(-1)}`;
   return { ...rest, verdict: "unknown", unknown: `${sentence}${lastLine}`, unknownCode: code };

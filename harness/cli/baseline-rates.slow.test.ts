@@ -28,7 +28,7 @@ function writeCounter(name: string, writes: boolean): string {
   }),
 };`;
   writeFileSync(join(folder, `${name}.js`), protocol);
-  const crash = "faults: [{ crash: any, at: 100ms..300ms, back-after: 10ms }]";
+  const crash = "faults: [{ crash: any, at: 100ms..300ms, for: 10ms }]";
   writeFileSync(
     join(folder, "s.yaml"),
     `protocol: ./${name}.js\nworkload: { counter: { operations: 4, within: 2s } }\n${crash}\nruns: 40\n`,

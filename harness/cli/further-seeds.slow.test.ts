@@ -53,7 +53,7 @@ function commit(changes: string[]): void {
     `protocol: ./store.js
 clients: 1
 workload: { key-value: { operations: 20, within: 2s, keys: 1, mix: { read: 2, write: 1 } } }
-faults: ${has("crashes") ? "[{ crash: n1, between: handlers, every: 300ms..600ms, back-after: 5ms }]" : "[]"}
+faults: ${has("crashes") ? "[{ crash: n1, between: handlers, every: 300ms..600ms, for: 5ms }]" : "[]"}
 strategy: random
 runs: 30
 `,

@@ -23,7 +23,7 @@ const folder = projectOf({
   ...appThat(
     "exits",
     'if (n === 2) { console.error("no database"); process.exit(7); }',
-    "strategy: random\nruns: 1\nsettle: 5s\ncases:\n  calm: {}\n  excused: { faults: [{ kill: api, at: 0ms, back-after: 1ms }] }",
+    "strategy: random\nruns: 1\nsettle: 5s\ncases:\n  calm: {}\n  excused: { faults: [{ kill: api, at: 0ms, for: 1ms }] }",
   ),
   ...appThat("noisy", noisy, "strategy: random\nruns: 1"),
   "waits.js": "await new Promise(() => {});\nexport const protocol = {};",

@@ -3,7 +3,7 @@
 import { availableParallelism } from "node:os";
 import { InvalidArgumentError, Option } from "commander";
 import type { Shrinking } from "../campaign/shrink-failures.ts";
-import { allProfileNames } from "../planner/servers/profiles/index.ts";
+import { profileNames } from "../planner/servers/profiles/index.ts";
 import { logLevels } from "../report/reporter.ts";
 import { isStrategy, type Scenario, type StrategyName, strategyNames, usualStrategy } from "../scenario/index.ts";
 import { nearCount, nearDurations } from "../text/near-miss.ts";
@@ -59,7 +59,7 @@ export function withStrategy(scenario: Scenario, name: StrategyName | undefined)
 
 export function strategyName(text: string): StrategyName {
   if (isStrategy(text)) return text;
-  throw new InvalidArgumentError(`there is no strategy "${text}"; ${didYouMean(text, [...strategyNames, ...allProfileNames])}.`);
+  throw new InvalidArgumentError(`there is no strategy "${text}"; ${didYouMean(text, [...strategyNames, ...profileNames])}.`);
 }
 
 export const caseOption = (): Option => new Option("--case <name>", "one case of the file");

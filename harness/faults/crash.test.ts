@@ -154,16 +154,6 @@ describe("down times", () => {
     expect(share(50_000, 500_000)).toBeGreaterThan(0.25);
     expect(share(500_000, 3_000_001)).toBeGreaterThan(0.25);
   });
-
-  test("come from back-after when it is given", () => {
-    for (const us of fc.sample(crash.usualForUs!({ crash: "any", "back-after": "3s..6s" }), { numRuns: 50, seed: 1 })) {
-      expect(us).toBeGreaterThanOrEqual(3_000_000);
-      expect(us).toBeLessThanOrEqual(6_000_000);
-    }
-    expect(crash.check({ crash: "any", "back-after": "6s..3s" }, cluster)).toEqual([
-      { path: ["back-after"], code: "wrong-range", message: "the range 6s..3s is reversed; did you mean 3s..6s?" },
-    ]);
-  });
 });
 
 test("shrinking keeps where a crash falls while it takes targets away, and tries a plain crash and a kept disk", () => {

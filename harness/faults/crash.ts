@@ -14,9 +14,6 @@ import { type NodeFaultKind, nodeFault } from "./node-fault.ts";
 import { patienceUs, type Target } from "./target.ts";
 
 const options = {
-  "back-after": durations
-    .describe("how long it is down; an alias of `for` (default: a random time from 5ms to 3s, short ones as often as long ones)")
-    .optional(),
   disk: z
     .enum(["keep", "wipe"], { error: "expected keep or wipe" })
     .describe(
@@ -89,7 +86,6 @@ const unsynced = z
 
 interface Options {
   readonly unsynced?: "lost" | "kept" | undefined;
-  readonly "back-after"?: string | undefined;
   readonly disk?: "keep" | "wipe" | undefined;
   readonly spread?: string | undefined;
   readonly beyond?: boolean | undefined;
@@ -120,8 +116,8 @@ const soonUs = 100_000;
 const decades = [5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000, 2_000_000, 3_000_000];
 
 /** How long a node is down, in microseconds: chosen from the range that its item gives, or the usual times. */
-export function downTimes(given: string | undefined): fc.Arbitrary<number> {
-  return given === undefined ? generateBySize(decades) : generateUs(given);
+export function downTimes(): fc.Arbitrary<number> {
+  return generateBySize(decades);
 }
 
 /** How long a crash waits for its node or its handler: its downtime, but at least `patienceUs`. */
@@ -147,10 +143,9 @@ export function crashFault<const W extends string>({ only, cutsPower, ...kind }:
   return nodeFault<W, Options, How>({
     ...kind,
     forFrom: "effect",
-    lengthOption: "back-after",
     traits: { stopsNode: "once" },
     options: { ...options, ...(only !== undefined && { container }), ...(cutsPower === true && { unsynced }) },
-    usualForUs: (item) => downTimes(item["back-after"]),
+    usualForUs: downTimes,
     check,
     draw(item) {
       const how = placeOf(item).map(
@@ -240,7 +235,7 @@ function placeOf({ cut, between }: Options): fc.Arbitrary<How["where"]> {
 }
 
 function check(item: Options, cluster: Parameters<typeof checkTolerated>[2], target: Target): readonly Problem[] {
-  const problems: Problem[] = [...checkUs(item["back-after"], "back-after"), ...checkUs(item.spread, "spread")];
+  const problems: Problem[] = [...checkUs(item.spread, "spread")];
   if (item.disk === "wipe") problems.push(...checkTolerated("wiped", item, cluster, ["disk"], target));
   else if (item.beyond !== undefined)
     problems.push({

@@ -21,7 +21,7 @@ export interface ContainerTraits {
   readonly dependents?: readonly NodeId[];
   /** Whether one of those waits until it is healthy. */
   readonly isHealthAwaited?: boolean;
-  /** Whether only an autoscaler asks for this pod. Earlier formats lack it. */
+  /** Whether only an autoscaler asks for this pod. */
   readonly isAutoscaled?: boolean;
   /** The names of the containers that keep running. */
   readonly names: readonly string[];
@@ -73,8 +73,6 @@ export interface Cluster {
   readonly hasServices?: boolean;
   /** Whether an app file submits jobs to those services. Their storage is then tested too. */
   readonly hasOwnJobs?: boolean;
-  /** Whether a stop without `grace` ignores the grace period of a container, as in earlier formats. */
-  readonly hasFixedGrace?: boolean;
   /** Whether the scenario is explicit. Its faults then do only what they state. */
   readonly isExplicit?: boolean;
   /** Whether some of its servers are Go programs whose goroutines can be delayed. */
@@ -208,8 +206,6 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   readonly ordinary?: true;
   /** Generates the duration for an item without `for`. If absent, the fault lasts until the heal. */
   usualForUs?(item: Item): fc.Arbitrary<number>;
-  /** The name of the fault's own option that is an alias for `for`. */
-  readonly lengthOption?: string;
   /**
    * Where `forUs` counts from: the begin (default), or the effect, for what may have to wait for its moment (a crash between two
    * effects). Such a fault gets `forUs` at its begin and ends by itself; the run calls its undo only at the heal.

@@ -32,7 +32,7 @@ import { reorder } from "./reorder.ts";
 import { replay } from "./replay.ts";
 import { resubmit } from "./resubmit.ts";
 import { rollingRestart } from "./rolling-restart.ts";
-import { delayGoroutine, delayThread } from "./servers/delay-thread.ts";
+import { delayThread } from "./servers/delay-thread.ts";
 import { failOver } from "./servers/fail-over.ts";
 import { kill } from "./servers/kill.ts";
 import { lateStart } from "./servers/late-start.ts";
@@ -63,7 +63,6 @@ export const faults: readonly Fault[] = [
   corrupt,
   crash,
   crashLoop,
-  delayGoroutine,
   delayThread,
   disconnect,
   downgrade,

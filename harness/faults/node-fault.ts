@@ -20,7 +20,7 @@ import {
 } from "./target.ts";
 
 /** The parts of a fault that are taken over as they are. */
-type Taken = "lasts" | "forFrom" | "lengthOption" | "ordinary" | "traits" | "prepare";
+type Taken = "lasts" | "forFrom" | "ordinary" | "traits" | "prepare";
 
 /**
  * What one fault of nodes adds to what all share. `Item`: its own options as a scenario writes them; `Own`: what a plan holds for them.
@@ -85,7 +85,7 @@ function split<Own extends Params>(params: Chosen & Own): { readonly chosen: Cho
 export function nodeFault<const W extends string, Item extends object = object, Own extends Params = Params>(
   kind: NodeFaultKind<W, Item, Own>,
 ): Fault<NodeFaultItem<W, Item>, Chosen & Own> {
-  const { word, doc, effect, whose, lasts = "for", forFrom, lengthOption, ordinary, traits, prepare, pin, unpin } = kind;
+  const { word, doc, effect, whose, lasts = "for", forFrom, ordinary, traits, prepare, pin, unpin } = kind;
   const examples = kind.examples ?? ["any", "leader", "minority"];
   const order = kind.whoseOrder === undefined ? "" : `; ${kind.whoseOrder}`;
   const aimed = kind.target ?? target.describe(`${whose}: ${targetDoc}${order}`).meta({ examples: examples as string[] });
@@ -100,7 +100,6 @@ export function nodeFault<const W extends string, Item extends object = object, 
     effect,
     lasts,
     ...(forFrom && { forFrom }),
-    ...(lengthOption && { lengthOption }),
     ...(ordinary && { ordinary }),
     ...(traits && { traits }),
     ...(prepare && { prepare }),

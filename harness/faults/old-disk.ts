@@ -12,7 +12,6 @@ const minUs = 1_000;
 
 interface Options {
   readonly age?: string | undefined;
-  readonly "back-after"?: string | undefined;
   readonly beyond?: boolean | undefined;
 }
 type OldDisk = Beyond & { readonly ageUs: number };
@@ -22,19 +21,16 @@ export const oldDisk = nodeFault<"old-disk", Options, OldDisk>({
   doc: "A process dies and restarts with an older copy of its disk, as from a backup. It does not know that later durable writes are missing.",
   effect: "a durable write was undone",
   forFrom: "effect",
-  lengthOption: "back-after",
   traits: { stopsNode: "once", destroysState: true },
   whose: "who restarts with an old disk",
   examples: ["any", "leader"],
   options: {
     age: durations.describe(`how old the copy is (default ${usual})`).optional(),
-    "back-after": durations.describe("how long the node is down; an alias of `for` (default: like a crash)").optional(),
     beyond,
   },
-  usualForUs: (item) => downTimes(item["back-after"]),
+  usualForUs: downTimes,
   check: (item, cluster, target) => [
     ...checkUs(item.age, "age"),
-    ...checkUs(item["back-after"], "back-after"),
     ...checkTolerated("forgets", item, cluster, ["old-disk"], target),
   ],
   draw: (item) => generateUs(item.age ?? usual).map((ageUs) => ({ ageUs, ...beyondOf(item) })),

@@ -49,7 +49,7 @@ export async function bundleUserModules(
       if (path === undefined) {
         const line = text.slice(0, text.indexOf(written)).split("\n").length;
         const looked = places.map(canonical).join(" and at ");
-        const isExplicit = /^format:/m.test(text) && basename(dirname(resolve(file))) !== "regressions";
+        const isExplicit = /^plan:/m.test(text) && basename(dirname(resolve(file))) !== "regressions";
         const todo = isExplicit ? "Run the counterexample in the folder where it was found" : "Correct the path";
         throw new UserModuleError(
           `${file}:${line}: there is no file ${written}; looked for it at ${looked}. ${todo}`,

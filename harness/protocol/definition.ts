@@ -29,8 +29,6 @@ export interface Mutant {
   readonly name: string;
   /** Its number in the catalogue of known bugs ("R02"), which commands accept as well. */
   readonly id?: string;
-  /** Earlier names, which scenarios and commands accept as well. */
-  readonly aliases?: readonly string[];
   /** One sentence: the error, and where it was seen. */
   readonly breaks: string;
   /** Used instead of the protocol's `create`. */

@@ -30,7 +30,7 @@ nodes: 3
 clients: 2
 workload: { register: { operations: 8, within: 1s, mix: { read: 1, write: 1 } } }
 faults:
-  - { name: short-death, crash: any, at: 200ms..600ms, back-after: 100ms..200ms }
+  - { name: short-death, crash: any, at: 200ms..600ms, for: 100ms..200ms }
 settle: 2s
 strategy: random
 runs: 20

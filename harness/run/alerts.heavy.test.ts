@@ -39,7 +39,7 @@ const catalogue: Catalogue = { protocols: [echo], workloads, faults };
 
 const down = "{ alert: Down, expr: up == 0, for: 5s }";
 const demand = "alerts: { Down: { when: errors above 20% for 5s, fires-within: 10s, clears-within: 5s } }";
-const outage = "faults: [{ crash: any, at: 20s, back-after: 20s }]";
+const outage = "faults: [{ crash: any, at: 20s, for: 20s }]";
 
 function prepared(rules: string, ...lines: string[]) {
   const more = lines.filter((line) => line.startsWith("detectors")).join();
@@ -63,7 +63,7 @@ it("judges neither alerts nor availability in a run that ends when its cluster h
 
 describe("the monitor", () => {
   it.each([
-    "crash: any, back-after: 20s",
+    "crash: any, for: 20s",
     "pause: any, for: 20s",
     "partition: any, for: 20s",
     "partition: monitor, for: 20s",
@@ -89,7 +89,7 @@ describe("the monitor", () => {
   });
 
   it("fires nothing while it is down itself", () => {
-    const both = "faults: [{ crash: [n1, monitor], at: 20s, back-after: 20s }]";
+    const both = "faults: [{ crash: [n1, monitor], at: 20s, for: 20s }]";
     expect(runOnce(prepared(down, demand, outage), 1).verdict).toBe("valid");
     expect(runOnce(prepared(down, demand, both), 1).violation).toMatchObject({ check: "alerts", code: "alert-missed" });
   });

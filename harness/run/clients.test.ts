@@ -78,8 +78,8 @@ describe.each(["handover", "own"])("the clients of %s", (protocol) => {
   it.each([
     "pause: one client, every: 500ms..1s, for: 100ms..400ms",
     "pause: c1, at: 500ms, for: 2s",
-    "crash: c1, every: 500ms..1s, back-after: 50ms..200ms",
-    "crash: one client, between: sends, at: 1s, back-after: 1s",
+    "crash: c1, every: 500ms..1s, for: 50ms..200ms",
+    "crash: one client, between: sends, at: 1s, for: 1s",
     "clock-drift: [c1, c2], by: 20%, at: 1s, for: 2s",
     "slow: one client, at: 1s, for: 2s",
   ])("%s: has its effect, and all is well afterwards", (fault) => {

@@ -33,14 +33,14 @@ ${items.map((item) => `  - { ${item} }`).join("\n")}
 
 describe("durable state that is destroyed", () => {
   it("within the protocol's tolerance excuses nothing and is not reported", () => {
-    const run = runTraced(prepared(3, "bit-rot: all, record: ballot, at: 1s", "crash: all, at: 1500ms, back-after: 10ms"), 1);
+    const run = runTraced(prepared(3, "bit-rot: all, record: ballot, at: 1s", "crash: all, at: 1500ms, for: 10ms"), 1);
     expect([run.verdict, run.exceeded, run.unknown]).toEqual(["valid", undefined, undefined]);
     const says = run.trace.flatMap((record) => (record.kind === "disk" ? [record.says.split(":")[0]] : []));
     expect(says.toSorted()).toEqual(['has the record "ballot" damaged', "is spared", "is spared"]);
   });
 
   it("beyond the tolerance excuses a loss of liveness, and is reported", () => {
-    const items = ["bit-rot: [n1, n2], record: ballot, at: 1s, beyond: true", "crash: all, at: 1500ms, back-after: 10ms"];
+    const items = ["bit-rot: [n1, n2], record: ballot, at: 1s, beyond: true", "crash: all, at: 1500ms, for: 10ms"];
     const run = runOnce(prepared(3, ...items), 1);
     const exceeded =
       "more durable state was destroyed than raft states that it tolerates: of 3 members, 2 servers with a damaged disk (n1, n2), where it tolerates 1";
@@ -51,14 +51,14 @@ describe("durable state that is destroyed", () => {
   });
 
   it("beyond the tolerance excuses no safety violation, and is reported with it", () => {
-    const forgetful = prepared(3, "old-disk: any, every: 50ms..150ms, back-after: 5ms..50ms, beyond: true");
+    const forgetful = prepared(3, "old-disk: any, every: 50ms..150ms, for: 5ms..50ms, beyond: true");
     const run = [1, 2, 3, 4, 5].map((seed) => runOnce(forgetful, seed)).find(({ verdict }) => verdict === "invalid");
     expect(run?.violation?.check).toBe("linearizable");
     expect(run?.exceeded).toMatch(/set back to an older state/);
   });
 
   it("is limited by the tolerance of the smallest group that orders produce", () => {
-    const shrinking = ["bit-rot: all, record: ballot, at: 1s", "crash: all, at: 1500ms, back-after: 10ms"];
+    const shrinking = ["bit-rot: all, record: ballot, at: 1s", "crash: all, at: 1500ms, for: 10ms"];
     const order = "operate: leader, order: remove-server, at: 2s";
     const damaged = (...items: string[]): number =>
       runTraced(prepared(4, ...items), 1).trace.filter((record) => record.kind === "disk" && record.says.startsWith("has"))
@@ -75,7 +75,7 @@ describe("every item", () => {
     "full-disk: any, every: 500ms..1s, for: 100ms..400ms",
     "slow-sync: any, every: 300ms..600ms, for: 100ms..400ms",
     "clock-freeze: any, every: 500ms..1s, for: 100ms..400ms",
-    "crash: any, between: persists, every: 200ms..600ms, back-after: 5ms..300ms",
+    "crash: any, between: persists, every: 200ms..600ms, for: 5ms..300ms",
     "old-disk: any, every: 500ms..1s, beyond: true",
     "bit-rot: any, every: 1s..2s, beyond: true",
     "lost-sync: any, every: 500ms..1s, for: 100ms..400ms, beyond: true",

@@ -200,7 +200,7 @@ describe("the operator", () => {
   });
 
   it("chooses a majority among the current members", () => {
-    const text = textOf(`${replaceAll}, { crash: majority, between: handlers, at: 2s, back-after: 100ms }`);
+    const text = textOf(`${replaceAll}, { crash: majority, between: handlers, at: 2s, for: 100ms }`);
     const choices = new Set(seeds(12).map((seed) => crashed(traced(text, {}, seed)).join()));
     expect(choices).toEqual(new Set(["n4,n5", "n4,n6", "n5,n6"]));
   });
@@ -231,7 +231,7 @@ describe("the operator", () => {
       survivesWithout: ({ server }) => ({ server: minority(server!) }),
       tolerates: (servers) => ({ wiped: minority(servers) }),
     };
-    for (const harm of ["gone: n3, how: down", "crash: n3, disk: wipe, between: handlers, back-after: 10ms"]) {
+    for (const harm of ["gone: n3, how: down", "crash: n3, disk: wipe, between: handlers, for: 10ms"]) {
       expect(accepted(traced(textOf(`{ ${harm}, at: 1s }, { remove-server: n2, at: 2s }`), claims))).toEqual([]);
       const harmSecond = traced(textOf(`{ ${harm}, at: 2s }, { remove-server: n2, at: 1s }`), claims);
       expect(accepted(harmSecond)).toEqual(["server-removed n2"]);

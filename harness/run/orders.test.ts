@@ -55,7 +55,7 @@ it("an order that the protocol does not have is refused with its place", () => {
 });
 
 it("a monitor hears of clients, and its end comes when the settle time is over", () => {
-  const crash = "  - { crash: c1, at: 500ms, back-after: 300ms }\n";
+  const crash = "  - { crash: c1, at: 500ms, for: 300ms }\n";
   const scenario = (check: string) => load(text("settle: 4s", check).replace("faults:\n", `faults:\n${crash}`));
   ends.heard = [];
   const judged = runOnce(scenario("told"), 1);
@@ -63,7 +63,8 @@ it("a monitor hears of clients, and its end comes when the settle time is over",
   expect(ends.heard[1]).toBe("c1 came back");
   const heal = Number(ends.heard[2]!.split(" ")[2]);
   expect(ends.heard.slice(2)).toEqual([`heal at ${heal}`, `end at ${heal + 4_000}`]);
-  expect(judged.virtualUs).toBe((heal + 4_000) * 1_000);
+  // The final requests follow the end.
+  expect(judged.virtualUs).toBe((heal + 4_000) * 1_000 + judged.settledUs!);
   // Where nothing is judged at the end, a run is over when the last client gets a response.
   expect(runOnce(scenario("linearizable"), 1).virtualUs).toBeLessThan((heal + 1_000) * 1_000);
   expect(judged.settledUs).toBeLessThan(1_000_000);

@@ -12,6 +12,7 @@ import { variedPlan } from "../planner/variations.ts";
 import { type Catalogue, clusterOf, planGenerator, planSource } from "../scenario/index.ts";
 import { type Observer, roots } from "../sim/index.ts";
 import { forReason } from "../worlds/reasons.ts";
+import { withChoices } from "../worlds/run-choices.ts";
 import type { Plan, StrategyName } from "../worlds/scenario.ts";
 import { startOffsetsOf } from "../worlds/start-offsets.ts";
 import { transportOf } from "../worlds/world.ts";
@@ -58,9 +59,12 @@ export class Plans implements SeedPlans {
 
   /** Returns the explicit plan, one that the workload has found, or one that the strategy has made from a generated plan. */
   plan(seed: number): Plan {
-    const given = this.explicitPlan(seed) ?? this.foundPlan(seed);
-    if (given !== undefined) return given;
-    return this.withStartOffsets(this.withoutFaults(seed) ?? this.complete(this.planner.plan(seed), seed), seed);
+    const explicit = this.explicitPlan(seed);
+    if (explicit !== undefined) return explicit;
+    const plan =
+      this.foundPlan(seed) ??
+      this.withStartOffsets(this.withoutFaults(seed) ?? this.complete(this.planner.plan(seed), seed), seed);
+    return withChoices(this.prepared, plan, rootSeed(this.prepared.scenario, seed));
   }
 
   /** The plan of the first seed, if the workload wants it calm. Changes of version stay, and an enumeration needs all of its seeds. */

@@ -5,7 +5,6 @@ import type { Checker } from "../check/checkers/checker.ts";
 import { invariant } from "../check/invariants/index.ts";
 import { exitStatus } from "../check/servers/exit-status.ts";
 import { worldOf } from "../scenario/catalogue.ts";
-import { formatOf } from "../scenario/format.ts";
 import { type Catalogue, isBound, protocolOf, workloadOf } from "../scenario/index.ts";
 import { oldSystemOf } from "../scenario/servers/old.ts";
 import { parseMutation } from "../sim/index.ts";
@@ -46,7 +45,6 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   if (assess !== undefined) checkers.push(alertChecker(assess));
   const prepared: Prepared = {
     scenario,
-    format: formatOf(scenario, catalogue),
     protocol,
     system: protocol,
     old: oldSystemOf(scenario, catalogue),

@@ -1,7 +1,6 @@
 /** What a seed decides: the strategy that searches its schedule, and the seed for its random choices. */
 
 import { strategyRoot } from "../planner/index.ts";
-import { currentName } from "../planner/servers/profiles/index.ts";
 import { keepsSavedSeed } from "../planner/variations.ts";
 import { isBound, isOfDisruptions, type StrategyName, sized, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
@@ -27,7 +26,7 @@ export function strategyOf(scenario: Scenario): StrategyName {
   if (scenario.explicit !== undefined || enumerates(scenario)) return "random";
   const hasLimits =
     !scenario.limits.every((limit) => isBound(limit) || isOfDisruptions(limit)) && scenario.expect.kind === "valid";
-  return currentName(scenario.strategy ?? (hasLimits || scenario.observe !== undefined ? "random" : usualStrategy));
+  return scenario.strategy ?? (hasLimits || scenario.observe !== undefined ? "random" : usualStrategy);
 }
 
 /** The scenario with the cluster that this seed generates. */

@@ -23,7 +23,7 @@ faults:
   - { disconnect: any, heard: one, every: 1s..2s }
   - { half-open: any, every: 1s..2s }
   - { partition: any, every: 1s..3s, for: 100ms..1s }
-  - { crash: any, every: 1s..3s, back-after: 50ms..500ms }
+  - { crash: any, every: 1s..3s, for: 50ms..500ms }
   - { loss: any, every: 2s..3s, for: 500ms }
   - { hold: any, every: 2s..3s, for: 300ms }`;
 

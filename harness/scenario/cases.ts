@@ -3,6 +3,7 @@
 import { didYouMean } from "../text/suggest.ts";
 import { caseKeys, fileKeys } from "./keys.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
+import { isMarkedExplicit } from "./stored/format.ts";
 import { whenWords } from "./words.ts";
 
 type Keys = Readonly<Record<string, unknown>>;
@@ -58,14 +59,9 @@ export function variants(data: Keys, report: Report): readonly Variant[] {
   const { cases, matrix, ...rest } = data;
   const base: Layer = { data: rest, origins: [] };
   if (cases === undefined && matrix === undefined) return [variant(base)];
-  if (rest["format"] !== undefined) {
+  if (isMarkedExplicit(rest)) {
     const key = cases === undefined ? "matrix" : "cases";
-    report(
-      [key],
-      "explicit",
-      `an explicit scenario (format: ${rest["format"] === 2 ? 2 : 1}) is a single run and cannot have "${key}"; remove the key`,
-      "key",
-    );
+    report([key], "explicit", `an explicit scenario is a single run and cannot have "${key}"; remove the key`, "key");
     return [variant(base)];
   }
   const axes = [

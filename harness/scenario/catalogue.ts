@@ -1,9 +1,7 @@
 /** Everything that a scenario can refer to by name. The caller passes it in, so that the harness itself knows no protocol. */
 
-import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { Cluster, Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol } from "../protocol.ts";
-import { lease, leaseWithConsecutiveTokens } from "../workloads/lease.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { simulated } from "../worlds/simulated.ts";
@@ -38,17 +36,11 @@ export function workloadOf(scenario: Pick<Scenario, "workload" | "old"> & Partia
   const workload = findOrThrow(catalogue.workloads, (one) => one.name === name, `workload ${name}`);
   if (scenario.roundTrip !== undefined) return workload.forRoundTrip!(scenario.roundTrip);
   if (scenario.old !== undefined && hasUpgradeVariant(workload)) return workload.forUpgrades!;
-  return workload === lease && hasConsecutiveTokens(scenario, catalogue) ? leaseWithConsecutiveTokens : workload;
+  return workload;
 }
 
 /** A user's copy of a workload has another name, and keeps its own behaviour in an upgrade. */
 export const hasUpgradeVariant = ({ name, forUpgrades }: Workload): boolean => forUpgrades?.name === name;
-
-function hasConsecutiveTokens({ protocol, format, hasPlainFaults }: Partial<Scenario>, catalogue: Catalogue): boolean {
-  const stated = hasPlainFaults === true ? 1 : format;
-  if (protocol === undefined || stated === undefined || !legacyOf(stated).consecutiveTokens) return false;
-  return worldOf(protocolOf({ protocol }, catalogue)).runs !== "protocol";
-}
 
 export function faultOf(word: string, catalogue: Catalogue): Fault {
   return findOrThrow(catalogue.faults, (fault) => fault.word === word, `fault ${word}`);
@@ -71,7 +63,7 @@ export function clusterOf(
     | "toleratesFailover"
     | "services"
     | "roundTrip"
-    | "format"
+    | "explicit"
     | "hasReliableLinks"
   >,
   catalogue: Catalogue,
@@ -107,8 +99,7 @@ export function clusterOf(
     ...(scenario.services && { hasServices: true }),
     ...(scenario.roundTrip === "own" && { hasOwnJobs: true }),
     ...(relays.length > 0 && { relays }),
-    hasFixedGrace: legacyOf(scenario.format ?? latestFormat).fixedGrace,
-    isExplicit: scenario.format !== undefined,
+    isExplicit: scenario.explicit !== undefined,
     hasThreads: (worldOf(protocol).executableRoles ?? []).length > 0,
     hasGoroutines: (worldOf(protocol).goRoles ?? []).length > 0,
     hasUnknownTolerance: hasMachines,

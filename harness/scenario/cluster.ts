@@ -1,6 +1,5 @@
 /** The cluster of a scenario: servers, spares, clients and zones by name, and how clients behave. */
 
-import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { ClientPolicy, NodeId, Protocol, Role } from "../protocol.ts";
 import { countOf } from "../text/count.ts";
 import { didYouMean } from "../text/suggest.ts";
@@ -9,6 +8,7 @@ import type { Scenario } from "../worlds/scenario.ts";
 import { worldOf } from "./catalogue.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";
+import { isMarkedExplicit } from "./stored/format.ts";
 import { sparesAsked } from "./values/membership.ts";
 
 type Servers = Scenario["servers"];
@@ -28,19 +28,9 @@ export function compileServers(file: ScenarioFile, protocol: Protocol, report: R
   });
 }
 
-/** Earlier formats lack the pods that an autoscaler adds. */
-function roleInFormat(role: Role, protocol: Protocol, { format = latestFormat }: ScenarioFile): Role {
-  const { nodeNames, containers } = worldOf(protocol);
-  const added = nodeNames?.get(role.name)?.filter((node) => containers?.get(node)?.isAutoscaled).length ?? 0;
-  if (added === 0 || !legacyOf(format).plainManifests) return role;
-  const count = role.default - added;
-  return { ...role, min: count, max: count, default: count };
-}
-
 function numberedServers(file: ScenarioFile, protocol: Protocol, report: Report): Servers {
   const naming = { first: numberingOf(file, protocol).first, allowsList: worldOf(protocol).runs === "program" };
-  const { name } = protocol;
-  const roles = protocol.roles.map((role) => roleInFormat(role, protocol, file));
+  const { name, roles } = protocol;
   const asked = file.nodes;
   const only = roles.length === 1 ? roles[0] : undefined;
   // The servers of an app are known by their host names, which are those of its roles.
@@ -78,7 +68,7 @@ function serversOfRole(
   const length = typeof size === "number" ? size : size.length;
   const fewest = typeof asked === "string" ? endsOf(asked)[0] : length;
   if (fewest > length) report(path, "wrong-range", `the range ${asked} is reversed; did you mean ${length}..${fewest}?`);
-  else if (fewest < length && file.format !== undefined)
+  else if (fewest < length && isMarkedExplicit(file))
     report(path, "explicit", `an explicit scenario cannot have random values, found the range ${asked}; write one number`);
   const max = Math.min(role.max ?? upper, upper);
   const what = (number: number): string => (alone ? countOf(number, "node") : countOf(number, role.name));
@@ -107,7 +97,7 @@ export function numberingOf(
   const count = typeof size === "string" ? endsOf(size)[0] : size;
   const list = Array.from({ length: Math.min(count, upper) }, (_, i) => `n${i}`).join(", ");
   const note = `the nodes are numbered from n1, because the scenario names nodes and not n0; to number them as Maelstrom does, write nodes: [${list}]`;
-  return { first: 1, ...(file.format === undefined && { notes: [note] }) };
+  return { first: 1, ...(!isMarkedExplicit(file) && { notes: [note] }) };
 }
 
 const endsOf = (range: string): [number, number] => range.split("..").map(Number) as [number, number];
@@ -224,7 +214,7 @@ export function compileSpares(
 }
 
 function readNameList(names: readonly string[], path: Path, file: ScenarioFile, report: Report): readonly NodeId[] {
-  if (file.format === undefined) {
+  if (!isMarkedExplicit(file)) {
     report(path, "explicit", "expected a number, found a list of names, which only an explicit scenario can have");
   }
   return names;

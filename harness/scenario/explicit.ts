@@ -1,24 +1,23 @@
-/** Explicit scenarios (`format: 1`): one run with its whole plan written out. */
+/** Explicit scenarios: one run with its whole plan written out. */
 
 import type * as fc from "fast-check";
-import { latestFormat, legacyOf } from "../compat/formats.ts";
-import type { Fault, Params } from "../faults/fault.ts";
+import type { Params } from "../faults/fault.ts";
 import { definedFields } from "../text/fields.ts";
 import { flow } from "../text/flow.ts";
-import { parseDuration, parseRange } from "../text/units.ts";
+import { parseDuration } from "../text/units.ts";
 import { randomFrom } from "../workloads/random.ts";
 import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { withSettleOf } from "../worlds/outages.ts";
-import type { FaultItem, Plan, RangeUs, Scenario } from "../worlds/scenario.ts";
+import { withChoices } from "../worlds/run-choices.ts";
+import type { FaultItem, Plan, RunChoices, Scenario } from "../worlds/scenario.ts";
 import { startOf } from "../worlds/servers/first-start.ts";
 import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf, worldOf } from "./catalogue.ts";
-import { formatOf } from "./format.ts";
-import { requireSingleValue } from "./items.ts";
 import { healAt } from "./plan/plan.ts";
 import { sized } from "./plan/sizes.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";
 import { edition } from "./stored/edition.ts";
+import { currentFormat, isMarkedExplicit } from "./stored/format.ts";
 import { isBound } from "./values/limits.ts";
 
 /** Keys that only explicit scenarios have. */
@@ -29,6 +28,9 @@ const keys = [
   "boot-seed",
   "skip-starts",
   "start-offsets",
+  "health-checks",
+  "ending",
+  "watch",
   "final-round",
   "heal",
   "plan",
@@ -37,15 +39,10 @@ const keys = [
 
 /** Whether the file is explicit. Reports a file that has only some of the keys of one. */
 export function isExplicit(file: ScenarioFile, report: Report): boolean {
-  if (file.format !== undefined) {
+  if (isMarkedExplicit(file)) {
     for (const key of ["seed", "plan"] as const) {
       if (file[key] !== undefined) continue;
-      report(
-        ["format"],
-        "explicit",
-        `an explicit scenario (format: ${file.format}) needs the key "${key}"; add it, or remove "format"`,
-        "key",
-      );
+      report(["format"], "explicit", `an explicit scenario needs the key "${key}"; add it, or remove "format"`, "key");
     }
     return true;
   }
@@ -54,7 +51,7 @@ export function isExplicit(file: ScenarioFile, report: Report): boolean {
     const isForRuns = key === "seed" && file.plan === undefined;
     const instead = isForRuns
       ? "remove it, and choose the first seed with the option --seed"
-      : `add "format: ${latestFormat}", or remove the key`;
+      : `add "format: ${currentFormat}", or remove the key`;
     report([key], "explicit", `only an explicit scenario has this key; ${instead}`, "key");
   }
   return false;
@@ -78,7 +75,7 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
     }
     const written = (raw as Record<string, unknown>[])[i]!;
     const { via, ...withoutVia } = written;
-    const hasVia = via !== undefined && !legacyOf(file.format ?? 1).undirectedOperations;
+    const hasVia = via !== undefined;
     if (hasVia && !scenario.servers.some(({ id }) => id === via))
       report(
         [...path, "via"],
@@ -98,7 +95,7 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
       ...(hasVia && { via: via as string }),
     };
   });
-  const cluster = clusterOf({ ...scenario, format: file.format ?? 1 }, catalogue);
+  const cluster = { ...clusterOf(scenario, catalogue), isExplicit: true };
   const faults = scenario.faults.map((item, i) => {
     const fault = faultOf(item.fault, catalogue);
     const [params, ...others] = sampleCount(fault.draw(item.item, cluster));
@@ -110,8 +107,7 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
         `an explicit scenario cannot have random values, and this fault has several possible targets; write one of them, such as ${one}`,
       );
     }
-    const { when } = item;
-    const length = lengthOf(item, fault, ["faults", i], report);
+    const { when, for: length } = item;
     return {
       id: item.id,
       fault: item.fault,
@@ -130,8 +126,11 @@ function optionalKeysOf({
   "boot-seed": bootSeed,
   "skip-starts": skipsStarts,
   "final-round": finalRound,
-}: ScenarioFile): Pick<Plan, "bootSeed" | "skipsStarts" | "finalRound"> {
-  return definedFields({ bootSeed, skipsStarts, finalRound });
+  ending,
+  "health-checks": healthChecks,
+  watch,
+}: ScenarioFile): Pick<Plan, "bootSeed" | "skipsStarts" | "finalRound" | keyof RunChoices> {
+  return definedFields({ bootSeed, skipsStarts, finalRound, ending, healthChecks, watch });
 }
 
 /** Under `--live`, real processes start as fast as they can. */
@@ -149,15 +148,6 @@ function readStartOffsets(
   for (const node of Object.keys(written).filter((one) => !known.includes(one)))
     report(["start-offsets", node], "unknown-name", `there is no Node.js server "${node}"; ${instead}`, "key");
   return { startOffsetsUs: Object.fromEntries(Object.entries(written).map(([node, time]) => [node, parseDuration(time)!])) };
-}
-
-/** The duration that `for` gives the item, or the fault's alias of that key. */
-function lengthOf(item: FaultItem, { lengthOption }: Fault, path: Path, report: Report): RangeUs | undefined {
-  const written: unknown = lengthOption && Object(item.item)[lengthOption];
-  if (typeof written !== "string") return item.for;
-  const range = parseRange(written)!;
-  requireSingleValue(range, [...path, lengthOption!], report);
-  return range;
 }
 
 function readOperation(raw: object, path: Path, report: Report): Op {
@@ -243,8 +233,8 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
   const directed = ({ via, ...one }: PlannedOperation): PlannedOperation =>
     via !== undefined && own.servers.some(({ id }) => id === via) ? { ...one, via } : one;
   const planned = { ...rest, operations: reactive === undefined ? rest.operations.map(directed) : [] };
-  const format = formatOf(scenario, catalogue);
-  const start = ownStart ?? startOf({ scenario, protocol: protocolOf(scenario, catalogue), format }, seed);
+  const protocol = protocolOf(scenario, catalogue);
+  const start = ownStart ?? startOf({ scenario, protocol }, seed);
   return {
     ...own,
     ...(start && { start }),
@@ -255,9 +245,8 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     reach: [],
     limits: scenario.limits.filter(isBound),
     runs: 1,
-    format,
     edition,
-    explicit: { seed, plan: planned },
+    explicit: { seed, plan: withChoices({ protocol }, planned, seed) },
   };
 }
 

@@ -2,7 +2,6 @@
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { latestFormat } from "../compat/formats.ts";
 import type { Fault } from "../faults/fault.ts";
 import { faults } from "../faults/index.ts";
 import { items, jsonSchema, value } from "../faults/testing/items.ts";
@@ -91,7 +90,7 @@ function planOf(raw: Item, { world, catalogue, cluster }: System, isExplicit: bo
   const next = () => (state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0);
   const generate = planGenerator(scenario, catalogue);
   const plans = isExplicit
-    ? [readPlan({ format: latestFormat } as never, [], scenario, catalogue, report)]
+    ? [readPlan({} as never, [], scenario, catalogue, report)]
     : Array.from({ length: 6 }, () => generate(next));
   return isRefused ? undefined : JSON.stringify(plans.map((plan) => plan.faults));
 }

@@ -199,11 +199,7 @@ export const planned = doc(
     id: doc(z.string(), "The operation's id in reports. It must be unique in the file.", "o17"),
     client: doc(z.string(), "The client that invokes it.", "c1"),
     at: doc(duration, "The earliest time of the invocation.", "812.345ms"),
-    via: doc(
-      z.unknown(),
-      "From format 7 on: the `server` that an app is given for it. Default: the seed chooses.",
-      "db2",
-    ).optional(),
+    via: doc(z.unknown(), "The `server` that an app is given for it. Default: the seed chooses.", "db2").optional(),
     f: doc(z.string(), "The name of the operation. Its other fields are written next to this key.", "write").optional(),
     op: doc(
       z.looseObject({ f: z.string() }),

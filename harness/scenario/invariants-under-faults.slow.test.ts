@@ -28,19 +28,19 @@ it("every example of the manual holds under the tolerated faults", () => {
 it("a damaged disk excuses only its own server", () => {
   const more = `mutant: vote-not-persisted\ncheck: [linearizable]\nstrategy: random\nfaults:
   - { bit-rot: n1, at: 500ms }
-  - { crash: any, every: 300ms..600ms, back-after: 5ms..50ms }`;
+  - { crash: any, every: 300ms..600ms, for: 5ms..50ms }`;
   expect(reasonOf(["{ survives-restart: votedFor, per: currentTerm }"], more, 3)).toMatch(/violates survives-restart/);
 });
 
 it("by: all finds the wiped follower that a leader leaves behind", () => {
   const more = `nodes: 3\noptions: { snapshot-every: 0, pre-vote: true }
-faults: [{ crash: n3, disk: wipe, at: 2s, back-after: 100ms, beyond: true }]`;
+faults: [{ crash: n3, disk: wipe, at: 2s, for: 100ms, beyond: true }]`;
   expect(reasonOf([catchUp], more, 6)).toMatch(/"committed" .* no matching "applied" followed at n3,/);
   expect(reasonOf([catchUp.replace(", by: all", "")], more, 6)).toBe("6 runs without a violation");
 });
 
 it("by: all counts a snapshot only if the protocol declares its fact", () => {
-  const more = "nodes: 3\noptions: { snapshot-every: 3 }\nfaults: [{ crash: n3, at: 1s, back-after: 3s }]";
+  const more = "nodes: 3\noptions: { snapshot-every: 3 }\nfaults: [{ crash: n3, at: 1s, for: 3s }]";
   expect(reasonOf([catchUp], more, 3)).toBe("3 runs without a violation");
   const undeclared = { ...catalogue, protocols: protocols.map((protocol) => ({ ...protocol, catchUp: {} })) };
   expect(reasonOf([catchUp], more, 3, undeclared)).toMatch(/followed at n3,/);

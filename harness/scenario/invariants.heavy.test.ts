@@ -14,7 +14,7 @@ const raft = (invariants: string, more = "") =>
     `protocol: raft
 nodes: 3
 workload: { key-value: { operations: 10, within: 3s } }
-faults: [{ crash: any, every: 300ms..600ms, back-after: 5ms..50ms }]
+faults: [{ crash: any, every: 300ms..600ms, for: 5ms..50ms }]
 strategy: random
 check: [linearizable]
 invariants: [${invariants}]
@@ -107,7 +107,7 @@ describe("invariants in a scenario", () => {
     const own = { ...catalogue, protocols: [till] };
     const text = `protocol: till
 workload: { requests: { operations: 30, within: 3s } }
-faults: [{ crash: any, between: persists, every: 50ms..100ms, back-after: 1ms..5ms }]
+faults: [{ crash: any, between: persists, every: 50ms..100ms, for: 1ms..5ms }]
 invariants: [{ before: shipped, always: paid, per: [node, order] }]`;
     expect(runInProcess(loadScenario(text, "till.yaml", own), own, { runs: 5 }).reason).toBe("5 runs without a violation");
   });
@@ -143,7 +143,7 @@ invariants: [{ before: shipped, always: paid, per: [node, order] }]`;
     const own = { ...catalogue, protocols: [chooser] };
     const text = `protocol: chooser
 workload: { requests: { operations: 30, within: 3s } }
-faults: [{ crash: any, between: persists, every: 50ms..100ms, back-after: 1ms..5ms }]
+faults: [{ crash: any, between: persists, every: 50ms..100ms, for: 1ms..5ms }]
 invariants: [{ agree: choice, per: [node, round] }]`;
     expect(runInProcess(loadScenario(text, "chooser.yaml", own), own, { runs: 5, shrinkBudget: 0 }).verdict).toBe(verdict);
   });

@@ -161,10 +161,6 @@ export function compileItems(
         `expected a name without a dot, found "${name}"; only explicit scenarios use dots, to number the occurrences of a fault`,
       );
     }
-    const { lengthOption } = fault;
-    if (read.for !== undefined && lengthOption !== undefined && Object.hasOwn(item, lengthOption)) {
-      report([...path, "for"], "either-or", `"${lengthOption}" already sets the duration; remove one of the two`, "key");
-    }
     const reason = rolesOf(read, cluster)
       .map((role) => world.refuses(fault.word, role))
       .find((one) => one !== undefined);
@@ -235,7 +231,9 @@ function compileTimes(
     if (lasting !== undefined) requireSingleValue(lasting, [...path, "for"], report);
     return { when: named ?? { at }, ...rest };
   }
-  if (lasting?.minUs === 0) report([...path, "for"], "wrong-range", `expected a duration above 0, found ${read.for}`);
+  // A node may be started again at once. Any other fault would have no effect.
+  if (lasting?.minUs === 0 && fault.forFrom !== "effect")
+    report([...path, "for"], "wrong-range", `expected a duration above 0, found ${read.for}`);
   if (named !== undefined) return { when: named, ...rest };
   if (read.every !== undefined) {
     const every = compileRange(read.every, [...path, "every"], report);
@@ -289,7 +287,7 @@ function compileTrigger(read: ReadItem, cluster: Cluster, explicit: boolean, rep
 }
 
 /** Reports a range in an explicit scenario. */
-export function requireSingleValue({ minUs, maxUs }: RangeUs, path: Path, report: Report): void {
+function requireSingleValue({ minUs, maxUs }: RangeUs, path: Path, report: Report): void {
   if (minUs !== maxUs)
     report(path, "explicit", `an explicit scenario cannot have random values; write one duration such as ${formatUs(minUs)}`);
 }

@@ -18,6 +18,7 @@ import type { Catalogue } from "./catalogue.ts";
 import { hasUpgradeVariant, worldOf } from "./catalogue.ts";
 import type { Path, Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";
+import { isMarkedExplicit } from "./stored/format.ts";
 
 const defaultRuns = 100;
 
@@ -40,7 +41,7 @@ export function compileChecks(
   const checkers = checkersOf(workload);
   const offered = new Map<string, boolean>([
     ...checkerNames(workloads).map((check) => [check, checkers.some(({ name }) => name === check)] as const),
-    ["invariants", invariants.length > 0 || (file.invariants ?? file.promises ?? []).length > 0],
+    ["invariants", invariants.length > 0 || (file.invariants ?? []).length > 0],
   ]);
   const written = typeof file.check === "string" ? [file.check] : file.check;
   // With `old`, one check replaces those of a workload that has a variant, so that a case can add the key to an existing scenario.
@@ -134,13 +135,9 @@ export function compileExpectation(
   catalogue: Catalogue,
   report: Report,
 ): ExpectedResult {
-  const explicit = file.format !== undefined;
+  const explicit = isMarkedExplicit(file);
   if (explicit && file.runs !== undefined && file.runs !== 1) {
-    report(
-      ["runs"],
-      "explicit",
-      `an explicit scenario (format: ${file.format}) is a single run, found ${file.runs}; remove the key`,
-    );
+    report(["runs"], "explicit", `an explicit scenario is a single run, found ${file.runs}; remove the key`);
   }
   const within =
     typeof file.expect === "object" && file.expect.within !== undefined ? Number.parseInt(file.expect.within, 10) : undefined;

@@ -117,7 +117,7 @@ const explicit = ["format: 1", "seed: 1", "plan: []"];
 const lines = (...texts: string[]): string => of("all", ...texts);
 
 const keys: Readonly<Record<string, Kind>> = {
-  format: [lines(...explicit), lines("format: 12", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
+  format: [lines(...explicit), lines("format: 13", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
   description: [lines("description: of leaders"), lines("description: 5"), lines("description: [a]"), lines("descripton: a")],
   aliases: [
     lines("aliases: [old-name]"),
@@ -263,12 +263,6 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("invariants: [{ nevr: data-corrupt }]"),
     lines("invariants: [{ never: data-corrupt, only-grows: term }]"),
   ],
-  promises: [
-    lines("promises: [{ never: data-corrupt }]"),
-    lines("promises: never"),
-    lines("promises: [{ nevr: data-corrupt }]"),
-    lines("promises: [{ never: data-corrupt }]\ninvariants: []"),
-  ],
   reach: [
     lines("reach: [second leader elected]"),
     lines("reach: [second leadr elected]"),
@@ -331,6 +325,36 @@ const keys: Readonly<Record<string, Kind>> = {
     lines(...explicit, "boot-seed: 1.5"),
     lines(...explicit, "boot-seed: one"),
   ],
+  edition: [
+    lines(...explicit, "edition: 15"),
+    lines("edition: 15"),
+    lines(...explicit, "edition: 0"),
+    lines(...explicit, "edition: new"),
+  ],
+  violated: [
+    lines(...explicit, "violated: liveness"),
+    lines("violated: liveness"),
+    lines(...explicit, "violated: [a]"),
+    lines(...explicit, "violated: 5"),
+  ],
+  "health-checks": [
+    lines(...explicit, "health-checks: throughout"),
+    lines("health-checks: throughout"),
+    lines(...explicit, "health-checks: always"),
+    lines(...explicit, "health-checks: true"),
+  ],
+  ending: [
+    lines(...explicit, "ending: requests-first"),
+    lines("ending: requests-first"),
+    lines(...explicit, "ending: request-first"),
+    lines(...explicit, "ending: 1"),
+  ],
+  watch: [
+    lines(...explicit, "watch: long"),
+    lines("watch: long"),
+    lines(...explicit, "watch: 1m"),
+    lines(...explicit, "watch: true"),
+  ],
   "final-round": [
     lines(...explicit, "final-round: 2"),
     lines("final-round: 2"),
@@ -371,10 +395,10 @@ test("every key of a file", () => {
   expect(messagesOf(keys)).toMatchInlineSnapshot(`
     "
     format
-      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, found the number 12.
-      3:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
-      3:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
-      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, found the text "yes".
+      3:9: format: a newer version of seedquake has written this file; upgrade seedquake to open it. Expected at most 12.
+      3:1: format: an explicit scenario needs the key "seed"; add it, or remove "format".
+      3:1: format: an explicit scenario needs the key "plan"; add it, or remove "format".
+      3:9: format: expected a number from 1 to 12, found the text "yes".
     description
       3:14: description: expected text, found the number 5.
       3:14: description: expected text, found a list.
@@ -542,10 +566,6 @@ test("every key of a file", () => {
       3:13: invariants: expected a list of invariants such as [{ at-most-one: leader, per: term }], found the text "never".
       3:16: invariants[0].nevr: unknown key; did you mean "never"?
       3:23: invariants[0].never: expected one kind of invariant, found only-grows and never; write two separate entries.
-    promises
-      3:11: promises: expected a list of invariants such as [{ at-most-one: leader, per: term }], found the text "never".
-      3:14: promises[0].nevr: unknown key; did you mean "never"?
-      3:1: promises: expected either "invariants" or its former name "promises", found both; use "invariants" throughout the file and its cases.
     reach
       3:9: reach[0]: all has no goal "second leadr elected"; did you mean "second leader elected"?
       3:8: reach: expected a list such as [second leader elected], found the text "second leader elected".
@@ -584,38 +604,58 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, headers, setup, login, write, read, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, headers, setup, login, write, read, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
       4:7: seed: expected a whole number such as 408, found the number 1.5.
       4:7: seed: expected a whole number such as 408, found the text "one".
     boot-seed
-      3:1: boot-seed: only an explicit scenario has this key; add "format: 11", or remove the key.
+      3:1: boot-seed: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:12: boot-seed: expected a whole number such as 2, found the number 1.5.
       6:12: boot-seed: expected a whole number such as 2, found the text "one".
+    edition
+      3:1: edition: only an explicit scenario has this key; add "format: 12", or remove the key.
+      6:10: edition: expected a whole number of at least 1 such as 15, found the number 0.
+      6:10: edition: expected a whole number such as 15, found the text "new".
+    violated
+      3:1: violated: only an explicit scenario has this key; add "format: 12", or remove the key.
+      6:11: violated: expected text such as linearizable, found a list.
+      6:11: violated: expected text such as linearizable, found the number 5.
+    health-checks
+      3:1: health-checks: only an explicit scenario has this key; add "format: 12", or remove the key.
+      6:16: health-checks: expected one of at-start, throughout, found the text "always".
+      6:16: health-checks: expected one of at-start, throughout, found true.
+    ending
+      3:1: ending: only an explicit scenario has this key; add "format: 12", or remove the key.
+      6:9: ending: unknown value "request-first"; did you mean "requests-first"?
+      6:9: ending: expected one of quiet-first, requests-first, found the number 1.
+    watch
+      3:1: watch: only an explicit scenario has this key; add "format: 12", or remove the key.
+      6:8: watch: expected one of short, long, found the text "1m".
+      6:8: watch: expected one of short, long, found true.
     final-round
-      3:1: final-round: only an explicit scenario has this key; add "format: 11", or remove the key.
+      3:1: final-round: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:14: final-round: expected a whole number of at least 0 such as 18, found the number -1.
       6:14: final-round: expected a whole number such as 18, found the text "last".
     skip-starts
-      3:1: skip-starts: only an explicit scenario has this key; add "format: 11", or remove the key.
+      3:1: skip-starts: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:14: skip-starts: expected true, found false.
       6:14: skip-starts: expected true, found the number 3.
     start-offsets
-      3:1: start-offsets: only an explicit scenario has this key; add "format: 11", or remove the key.
+      3:1: start-offsets: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:18: start-offsets.n1: there is no Node.js server "n1"; remove the key.
       6:22: start-offsets.n1: expected a duration such as 500ms or 2s, found the number 2; write 2s or 2ms.
     heal
-      3:1: heal: only an explicit scenario has this key; add "format: 11", or remove the key.
+      3:1: heal: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:7: heal: expected a duration such as 500ms or 2s, found the number 3; write 3s or 3ms.
       6:7: heal: expected a duration such as 500ms or 2s, found the text "soon".
     inputs
       6:32: inputs.files: expected a map, found a list.
       6:1: inputs.processor: missing; expected text.
-      3:1: inputs: only an explicit scenario has this key; add "format: 11", or remove the key.
+      3:1: inputs: only an explicit scenario has this key; add "format: 12", or remove the key.
     plan
-      3:1: plan: only an explicit scenario has this key; add "format: 11", or remove the key.
+      3:1: plan: only an explicit scenario has this key; add "format: 12", or remove the key.
       5:26: plan[0].client: there is no client "c9"; expected one of c1, c2, c3.
       5:8: plan[0].f: expected the name of the operation, such as "f: write", found nothing.
     "
@@ -687,8 +727,8 @@ const words: Readonly<Record<string, Kind>> = {
     item("corrupt: any, share: 5, beyond: true"),
   ],
   crash: [
-    item("crash: any, back-after: 1s, between: effects"),
-    item("crash: any, back-after: 1s, for: 1s"),
+    item("crash: any, for: 1s, between: effects"),
+    item("crash: any, for: 1s, back-after: 1s"),
     item("crash: any, between: lines"),
     item("crash: any, between: effects, cut: { handler: start, after: 1 }"),
   ],
@@ -698,17 +738,11 @@ const words: Readonly<Record<string, Kind>> = {
     item("crash-loop: any, times: 0"),
     item("crash-loop: any, back-off: 5"),
   ],
-  "delay-goroutine": [
-    ofGo("delay-goroutine: any, lines: [store.go:88], extra: 9ms, inside: kill"),
-    item("delay-goroutine: any"),
-    ofGo("delay-goroutine: any, lines: [store.go]"),
-    ofGo("delay-goroutine: any, lines: [store.go:88], count: 2"),
-  ],
   "delay-thread": [
-    ofGo("delay-thread: any, lines: [main.rs:30, worker-* before fsync]"),
+    ofGo("delay-thread: any, lines: [store.go:88], extra: 9ms, inside: kill"),
     item("delay-thread: any"),
     ofGo("delay-thread: any, threads: any"),
-    ofGo("delay-thread: any, threads: all"),
+    ofGo("delay-thread: any, lines: [store.go:88], count: 2"),
   ],
   disconnect: [
     item("disconnect: n1 <-> n2, heard: one", "piped"),
@@ -767,10 +801,10 @@ const words: Readonly<Record<string, Kind>> = {
     item("jam: any, drops: all"),
   ],
   kill: [
-    ofApp("faults: [{ kill: any, back-after: 1s }]"),
+    ofApp("faults: [{ kill: any, for: 1s }]"),
     item("kill: any"),
     ofApp("faults: [{ kill: nobody }]"),
-    ofApp("faults: [{ kill: any, back-after: soon }]"),
+    ofApp("faults: [{ kill: any, for: soon }]"),
   ],
   "late-start": [
     `app: local\n${work}\nfaults: [{ late-start: server, for: 1s }]\n`,
@@ -797,10 +831,10 @@ const words: Readonly<Record<string, Kind>> = {
     `app: paged\n${work}\nfaults: [{ offline: any, direction: in }]\n`,
   ],
   "old-disk": [
-    item("old-disk: leader, age: 1s, back-after: 5ms..50ms, beyond: true"),
+    item("old-disk: leader, age: 1s, for: 5ms..50ms, beyond: true"),
     item("old-disk: leader, age: 1s"),
     item("old-disk: leader, age: 2s..1s, beyond: true"),
-    item("old-disk: leader, back-after: 1s, for: 1s, beyond: true"),
+    item("old-disk: leader, for: 1s, back-after: 1s, beyond: true"),
   ],
   operate: [
     item("operate: leader, order: add-server"),
@@ -816,7 +850,7 @@ const words: Readonly<Record<string, Kind>> = {
   ],
   pause: [item("pause: one client"), item("pause: 4"), item("pause: [n1, n1]"), item("pause: any, for: 0s")],
   "power-cut": [
-    ofApp("faults: [{ power-cut: any, back-after: 1s }]"),
+    ofApp("faults: [{ power-cut: any, for: 1s }]"),
     item("power-cut: any"),
     ofApp("faults: [{ power-cut: nobody }]"),
     ofApp("faults: [{ crash: any }]"),
@@ -977,21 +1011,17 @@ test("every fault", () => {
       3:21: faults[0].corrupt: c1 is a client, and the requests of clients are never forged; name a server.
       3:33: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the number 5; write 5%.
     crash
-      3:40: faults[0].for: "back-after" already sets the duration; remove one of the two.
+      3:33: faults[0].back-after: expected either "for" or its former name "back-after", found both; remove "back-after".
       3:33: faults[0].between: expected handlers, any, effects, persists or sends, found the text "lines".
       3:33: faults[0].between: "between" and "cut" both specify when the crash happens; remove one of them.
     crash-loop
       3:36: faults[0].times: the range 5..2 is reversed; did you mean 2..5?
       3:36: faults[0].times: expected a whole number of at least 1, found the number 0.
       3:39: faults[0].back-off: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
-    delay-goroutine
-      3:10: faults[0]: only Linux servers and Go programs in the simulation have threads to delay; write slow or pause.
-      3:42: faults[0].lines[0]: expected a file and a line, such as store.go:88, found the text "store.go".
-      3:41: faults[0].lines: "count" and "pick" choose lines; remove them, or "lines".
     delay-thread
       3:10: faults[0]: only Linux servers and Go programs in the simulation have threads to delay; write slow or pause.
       3:40: faults[0].threads: only the threads of an executable have names; remove "threads".
-      3:40: faults[0].threads: expected any, found the text "all".
+      3:38: faults[0].lines: "count" and "pick" choose lines; remove them, or "lines".
     disconnect
       3:24: faults[0].disconnect: this protocol uses datagrams, which have no connections: disconnect does not apply; cut or hold links instead, with partition or hold.
       3:24: faults[0].disconnect: "n1" has no connection to itself; name two servers.
@@ -1039,7 +1069,7 @@ test("every fault", () => {
     kill
       3:12: faults[0].kill: kill is for apps, whose processes run on machines; write crash.
       3:18: faults[0].kill: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
-      3:35: faults[0].back-after: expected a duration such as 500ms, or a range such as 1s..3s, found the text "soon".
+      3:28: faults[0].for: expected a duration such as 500ms, or a range such as 1s..3s, found the text "soon".
     late-start
       3:12: faults[0].late-start: late-start is for apps, whose processes run on machines; write crash, with at: 0s.
       3:12: faults[0].late-start: late-start is for apps, whose processes run on machines; write crash, with at: 0s.
@@ -1059,7 +1089,7 @@ test("every fault", () => {
     old-disk
       3:22: faults[0].old-disk: this protocol states that it tolerates no server that loses durable writes, so this would never happen; add "beyond: true" to the fault, or remove it.
       3:35: faults[0].age: the range 2s..1s is reversed; did you mean 1s..2s?
-      3:46: faults[0].for: "back-after" already sets the duration; remove one of the two.
+      3:39: faults[0].back-after: expected either "for" or its former name "back-after", found both; remove "back-after".
     operate
       3:21: faults[0].operate: there are several orders; choose one under "order": any, or one of add-server, hand-over.
       3:36: faults[0].order: this protocol has no order "add-sever"; did you mean "add-server"?

@@ -122,7 +122,7 @@ test("an error in a case is reported at the case, and an error in the file only 
     4:48: cases.one.workload.key-value.keys: expected a whole number of at least 1, found the number 0.
     5:36: cases.one.options.window: expected a whole number of at least 1, found the text "many".
     4:8: nodes: paxos needs at least 3 nodes, found 2.
-    7:1: cases: an explicit scenario (format: 1) is a single run and cannot have "cases"; remove the key.
+    7:1: cases: an explicit scenario is a single run and cannot have "cases"; remove the key.
     "
   `);
 });

@@ -49,14 +49,14 @@ test("an unknown key gets a suggestion, and a misplaced key its correct location
   ).toMatchInlineSnapshot(`
     "
     4:1: nodse: unknown key; did you mean "nodes"?
-    4:1: colour: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, seed, boot-seed, skip-starts, start-offsets, final-round, heal, plan, inputs, cases, matrix.
+    4:1: colour: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, watch, final-round, heal, plan, inputs, cases, matrix.
     4:1: latency: unknown key; it belongs to "network".
     4:1: answered: unknown key; it belongs to "require".
     4:1: crash: unknown key; it belongs to "faults", as an item of that list.
     4:1: operations: unknown key; it belongs to "workload", as a setting of key-value.
     4:1: window: unknown key; it belongs to "options".
     4:1: heartbeat: unknown key; it belongs to "options".
-    4:1: <<: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, seed, boot-seed, skip-starts, start-offsets, final-round, heal, plan, inputs, cases, matrix.
+    4:1: <<: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, watch, final-round, heal, plan, inputs, cases, matrix.
     "
   `);
 });
@@ -459,7 +459,7 @@ test("what only an explicit scenario has", () => {
     complaints(
       and("seed: 4"),
       and("plan: []", "heal: 8s"),
-      and("format: 12"),
+      and("format: 13"),
       and("format: 1"),
       and("nodes: [n1, n2, n3]"),
       explicit("plan: []", "runs: 5"),
@@ -476,13 +476,13 @@ test("what only an explicit scenario has", () => {
   ).toMatchInlineSnapshot(`
     "
     4:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
-    4:1: plan: only an explicit scenario has this key; add "format: 11", or remove the key.
-    5:1: heal: only an explicit scenario has this key; add "format: 11", or remove the key.
-    4:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, found the number 12.
-    4:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
-    4:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
+    4:1: plan: only an explicit scenario has this key; add "format: 12", or remove the key.
+    5:1: heal: only an explicit scenario has this key; add "format: 12", or remove the key.
+    4:9: format: a newer version of seedquake has written this file; upgrade seedquake to open it. Expected at most 12.
+    4:1: format: an explicit scenario needs the key "seed"; add it, or remove "format".
+    4:1: format: an explicit scenario needs the key "plan"; add it, or remove "format".
     4:8: nodes: expected a number, found a list of names, which only an explicit scenario can have.
-    8:7: runs: an explicit scenario (format: 1) is a single run, found 5; remove the key.
+    8:7: runs: an explicit scenario is a single run, found 5; remove the key.
     8:24: faults[0].every: an explicit scenario cannot have random values; write one item for each occurrence, with its own "at".
     8:28: faults[0].at: an explicit scenario cannot have random values; write one duration such as 1s.
     8:41: faults[0].for: an explicit scenario cannot have random values; write one duration such as 2s.
@@ -507,7 +507,7 @@ test("all mistakes of a kind are reported at once, in order", () => {
     complaints(`colour: red\n${and("runs: 0", "faults:", "  - crsh: any", "  - { crash: any, at: 5 }")}`),
   ).toMatchInlineSnapshot(`
     "
-    1:1: colour: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, seed, boot-seed, skip-starts, start-offsets, final-round, heal, plan, inputs, cases, matrix.
+    1:1: colour: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, watch, final-round, heal, plan, inputs, cases, matrix.
     5:7: runs: expected a whole number of at least 1 such as 500, found the number 0.
     7:5: faults[0].crsh: there is no fault "crsh"; did you mean "crash"?
     8:23: faults[1].at: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
@@ -584,7 +584,7 @@ test("YAML that is not plain data", () => {
     4:1: __proto__: this name is not allowed as a key; remove it.
     4:24: __proto__: this name is not allowed as a key; remove it.
     4:26: __proto__: this name is not allowed as a key; remove it.
-    4:1: constructor: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, seed, boot-seed, skip-starts, start-offsets, final-round, heal, plan, inputs, cases, matrix.
+    4:1: constructor: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, watch, final-round, heal, plan, inputs, cases, matrix.
     4:8: expected a finite number, found .inf.
     4:107: this is nested more than 50 levels deep; a scenario needs about five.
     "

@@ -5,13 +5,14 @@ import { shapes } from "../faults/sides.ts";
 import { targetNames } from "../faults/target.ts";
 import type { Mutant } from "../protocol.ts";
 import { operators, parseMutation } from "../sim/index.ts";
+import { definedFields } from "../text/fields.ts";
 import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { fullName, type Scenario, type ScenarioHead, type ScenarioName } from "../worlds/scenario.ts";
 import { type System, transportOf } from "../worlds/world.ts";
 import { type Variant, variants } from "./cases.ts";
-import { type Catalogue, clusterOf, protocolOf, workloadOf, worldOf } from "./catalogue.ts";
+import { type Catalogue, clusterOf, workloadOf, worldOf } from "./catalogue.ts";
 import {
   checkNames,
   compileClients,
@@ -50,7 +51,8 @@ import { withPlatformApp } from "./servers/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./servers/program.ts";
 import { checkRecreation, untestedAddresses } from "./servers/recreation.ts";
 import { compileRoundTrip, compileServices, limitsOf, withServiceChecks } from "./servers/services.ts";
-import { checkInComment } from "./stored/violated-check.ts";
+import { isMarkedExplicit } from "./stored/format.ts";
+import { migrate } from "./stored/migrate.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
@@ -93,11 +95,11 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   }
 
   const names = catalogue.own?.names[file] ?? {};
-  const asWritten = writtenPaths(names);
-  const yaml: Yaml = {
-    data: replacePathsWithNames(read.data, names),
-    position: (at, part) => read.position(asWritten(at), part),
-  };
+  const stored = replacePathsWithNames(read.data, names);
+  const migrated = migrate(stored, { text, system: () => systemNamedBy(stored, names, catalogue) });
+  const pathsAsWritten = writtenPaths(names);
+  const asWritten = (at: Path): Path => pathsAsWritten(migrated.origin(at));
+  const yaml: Yaml = { data: migrated.data, position: (at, part) => read.position(asWritten(at), part) };
 
   const problems: ScenarioProblem[] = [];
   const reported = new Set<string>();
@@ -117,6 +119,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     const inOrder = problems.toSorted((a, b) => a.line - b.line || a.column - b.column);
     if (problems.length > 0) throw new ScenarioError(inOrder);
   };
+  for (const { path: at, message } of migrated.conflicts) report(at, "either-or", message, "key");
   const data = readKeys(yaml.data, report);
   const all = data === undefined ? [] : variants(data, report);
   // A case looks for its faults without success when their key is misspelt.
@@ -132,20 +135,15 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   stop();
   const scenarios = forms.map(({ variant, here, form }) => {
     const { file: written, items } = form!;
-    const { format = 1 } = worldOf(protocolOf(written, catalogue));
     const explicit = isExplicit(written, here);
     const scenario = compile(written, items, explicit, path, variant, catalogue, yaml, here, reportIn);
     stop();
     if (!explicit) return scenario;
     const plan = readPlan(written, variant.data["plan"], scenario, catalogue, here);
     stop();
-    const violated = written.violated ?? (written.edition === undefined ? checkInComment(text) : undefined);
     return {
       ...scenario,
-      ...(written.format === 1 && format > 1 && { hasPlainFaults: true }),
-      format: written.format!,
-      ...(written.edition !== undefined && { edition: written.edition }),
-      ...(violated !== undefined && { violated }),
+      ...definedFields({ edition: written.edition, violated: written.violated }),
       explicit: { seed: written.seed!, plan },
       ...(written.inputs && { inputs: written.inputs }),
     };
@@ -153,6 +151,14 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   checkClaim(scenarios, report);
   stop();
   return scenarios;
+}
+
+/** The system of a file without cases. Errors are left to the later steps. */
+function systemNamedBy(data: unknown, names: Readonly<Record<string, string>>, catalogue: Catalogue): System | undefined {
+  const ignore: Report = () => {};
+  const variant = withPlatformApp(variants(Object(data), ignore)[0]!, names, ignore);
+  const name = variant && withProtocol(variant, ignore).data["protocol"];
+  return catalogue.protocols.find((system) => system.name === name);
 }
 
 /** An app or a program is a protocol that is named by its path: from here on it goes by that name. */
@@ -473,10 +479,9 @@ function notesOf(file: ScenarioFile, system: System): string[] {
   return [...(numberingOf(file, system).notes ?? []), ...dateNotes(file, system)];
 }
 
-function claimsOf({
-  supports = [],
-  format,
-}: ScenarioFile): Pick<
+function claimsOf(
+  file: ScenarioFile,
+): Pick<
   Scenario,
   | "supports"
   | "toleratesDamage"
@@ -486,8 +491,9 @@ function claimsOf({
   | "toleratesReboot"
   | "toleratesRecreation"
 > {
+  const { supports = [] } = file;
   return {
-    ...(supports.length > 0 && format === undefined && { supports }),
+    ...(supports.length > 0 && !isMarkedExplicit(file) && { supports }),
     ...(supports.includes("damaged-files") && { toleratesDamage: true }),
     ...(supports.includes("failover") && { toleratesFailover: true }),
     ...(supports.includes("host-failure") && { toleratesHostFailure: true }),

@@ -1,16 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { findMutant, mutantNames } from "./mutant-names.ts";
 
-const mutants = [
-  { name: "vote-not-persisted", id: "R02" },
-  { name: "commits-without-copies", aliases: ["seed-article", "local-reads"] },
-  { name: "local-reads" },
-];
+const mutants = [{ name: "vote-not-persisted", id: "R02" }, { name: "commits-without-copies" }, { name: "local-reads" }];
 
 describe("a mutant's names", () => {
-  it("include its id and the names that it had before", () => {
-    const found = ["vote-not-persisted", "R02", "seed-article", "r02"].map((name) => findMutant(mutants, name)?.name);
-    expect(found).toEqual(["vote-not-persisted", "vote-not-persisted", "commits-without-copies", undefined]);
+  it("include its id", () => {
+    const found = ["vote-not-persisted", "R02", "r02"].map((name) => findMutant(mutants, name)?.name);
+    expect(found).toEqual(["vote-not-persisted", "vote-not-persisted", undefined]);
   });
 
   it("give a current name precedence over an old one", () => {

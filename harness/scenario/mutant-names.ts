@@ -1,19 +1,16 @@
-/** Which mutant a name refers to: its own name, its id in the catalogue of known bugs, or a name that it had before. */
+/** Which mutant a name refers to: its own name, or its id in the catalogue of known bugs. */
 
 import type { Mutant } from "../protocol.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
 
-type MutantIdentity = Pick<Mutant, "name" | "id" | "aliases">;
+type MutantIdentity = Pick<Mutant, "name" | "id">;
 
-/** The mutant of this name, id or old name. */
+/** The mutant of this name or id. */
 export function findMutant<M extends MutantIdentity>(mutants: readonly M[], wanted: string): M | undefined {
-  return (
-    mutants.find(({ name, id }) => name === wanted || id === wanted) ??
-    mutants.find(({ aliases = [] }) => aliases.includes(wanted))
-  );
+  return mutants.find(({ name, id }) => name === wanted || id === wanted);
 }
 
-/** What a new scenario may write for these mutants: names and ids, without the old names. */
+/** What a scenario may write for these mutants: names and ids. */
 export function mutantNames(mutants: readonly MutantIdentity[]): readonly string[] {
   return mutants.flatMap(({ name, id }) => (id === undefined ? [name] : [name, id]));
 }

@@ -60,6 +60,9 @@ const runKeys = [
   "boot-seed",
   "skip-starts",
   "start-offsets",
+  "health-checks",
+  "ending",
+  "watch",
   "final-round",
   "heal",
   "faults",
@@ -85,8 +88,9 @@ export function savedRunOf(explicit: Scenario, { options, settleUs }: Scenario, 
 export function loadSavedRun(saved: SavedRun, scenario: Scenario, catalogue: Catalogue): Scenario | Unusable {
   const { options, settleUs } = scenario;
   const empty = asExplicit(scenario, Number(saved.run["seed"]), { operations: [], faults: [], healAtUs: 0 }, catalogue);
-  // Releases up to 0.10.0 did not save `start`.
-  const own = Object.entries(keysOf(empty, catalogue)).filter(([key]) => key === "start" || !runKeys.includes(key));
+  // Releases up to 0.10.0 did not save `start`, so the scenario's applies if it has one.
+  const isOwn = (key: string): boolean => (key === "start" ? scenario.start !== undefined : !runKeys.includes(key));
+  const own = Object.entries(keysOf(empty, catalogue)).filter(([key]) => isOwn(key));
   const run = Object.entries(saved.run).filter(([key]) => runKeys.includes(key));
   const generated = Object.entries(saved.options ?? {}).filter(([name]) => Object.hasOwn(options, name));
   const text = JSON.stringify(Object.fromEntries([...own, ...run]));

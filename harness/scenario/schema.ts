@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import type { Fault } from "../faults/fault.ts";
-import { allProfileNames } from "../planner/servers/profiles/index.ts";
+import { profileNames } from "../planner/servers/profiles/index.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { duration, durations, share } from "../text/units-schema.ts";
 import { caseName } from "./cases.ts";
@@ -12,8 +12,9 @@ import { argumentList, check, clients, count, doc, expect, network, nodes, plann
 import { caseKeys, type Key } from "./keys.ts";
 import { old } from "./servers/old.ts";
 import { keysSchema } from "./servers/platform.ts";
+import { currentFormat, formatSchema } from "./stored/format.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
-import { invariants, invariantsAlias } from "./values/invariants.ts";
+import { invariants } from "./values/invariants.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
 import { alerts, observe } from "./values/observe.ts";
@@ -32,7 +33,7 @@ function memoizeSchema<Of extends object, Schema>(make: (of: Of) => Schema): (of
 /**
  * The whole file. The items under `faults:` are checked separately, each with the schema of its fault.
  *
- * An explicit scenario uses the same language with everything generated: `format: 1`, a `seed` for the network, `nodes` and `clients` by
+ * An explicit scenario uses the same language with everything generated: a `format`, a `seed` for the network, `nodes` and `clients` by
  * name, `faults` with one time and one duration each, named by the ids of the plan ("crash-1.3"), `heal` (when all faults end),
  * and the operations under `plan`. It is a single run.
  */
@@ -90,6 +91,24 @@ function settingsFor(schema: z.ZodType): string {
   return needed.length === 0 ? "{}" : `{ ${needed.map((key) => `${key}: ...`).join(", ")} }`;
 }
 
+/** What marks an explicit scenario, and where it comes from. */
+const versionKeys = {
+  format: doc(
+    formatSchema,
+    `Marks an explicit scenario: a single run in which only message delays and losses are random. The number is the version of the file format, now ${currentFormat}. Files of earlier formats are migrated when they are read.`,
+  ).optional(),
+  edition: doc(
+    z.int().min(1),
+    "Explicit scenarios: the edition of the simulator that saved it. Every plan runs under the rules of the current edition.",
+    15,
+  ).optional(),
+  violated: doc(
+    z.string().min(1),
+    "Counterexamples: the check that the run violated when it was saved.",
+    "linearizable",
+  ).optional(),
+};
+
 /** What the seed of a generated run has decided, apart from its faults and operations. */
 const seedKeys = {
   seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
@@ -107,6 +126,21 @@ const seedKeys = {
     z.record(z.string(), duration),
     "Explicit scenarios: when each Node.js server starts. The others start at 0 (default: a few milliseconds apart, by the seed).",
     { n0: "2ms", n1: "0ms" },
+  ).optional(),
+  "health-checks": doc(
+    z.enum(["at-start", "throughout"]),
+    "Explicit scenarios of Docker containers: whether health checks run only until they first succeed, or during the whole run (default: throughout for one seed in three).",
+    "throughout",
+  ).optional(),
+  ending: doc(
+    z.enum(["quiet-first", "requests-first"]),
+    "Explicit scenarios: the order of the end. quiet-first: the final state is checked after a time without requests, and the final requests follow. requests-first: they are sent right after the heal (default: requests-first for one seed in four).",
+    "requests-first",
+  ).optional(),
+  watch: doc(
+    z.enum(["short", "long"]),
+    "Explicit scenarios of Linux servers: with long, restarted servers are watched for at least a minute at the end, and then get requests again (default: long for the seeds 1 to 3, and for one in eight).",
+    "long",
   ).optional(),
   "final-round": doc(
     z.int().min(0),
@@ -236,7 +270,6 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     check: check.optional(),
     invariants: invariants.optional(),
-    promises: invariantsAlias.optional(),
     expect: expect.optional(),
     require: doc(
       z.strictObject({
@@ -273,29 +306,16 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     limits: limits.optional(),
     runs: doc(count, "The number of runs, each with its own seed (default: 100).", 500).optional(),
     strategy: doc(
-      z.enum([...strategyNames, ...allProfileNames], {
+      z.enum([...strategyNames, ...profileNames], {
         error: ({ input }) =>
           typeof input === "string"
-            ? `there is no strategy "${input}"; ${didYouMean(input, [...strategyNames, ...allProfileNames])}`
+            ? `there is no strategy "${input}"; ${didYouMean(input, [...strategyNames, ...profileNames])}`
             : `expected one of ${strategyNames.join(", ")}`,
       }),
       `How the schedules are searched: ${strategyNames.join(", ")} (default: ${usualStrategy}), or one profile for Linux servers.`,
       "places",
     ).optional(),
-    format: doc(
-      z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the final requests, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, every server must serve again at the end of the run, and every exit of a process is judged. In format 7, the system must become as healthy as it was without faults. In format 8, replication must recover too, and restarted servers are watched for longer. In format 9, a run waits less. In format 10, Node.js servers start at different times. In format 11, the current one for apps and Maelstrom nodes, a reliable link loses what is sent between two connections.",
-    ).optional(),
-    edition: doc(
-      z.int().min(1),
-      "Explicit scenarios: the edition of the simulator that saved it. Every plan runs under the rules of the current edition.",
-      15,
-    ).optional(),
-    violated: doc(
-      z.string().min(1),
-      "Counterexamples: the check that the run violated when it was saved.",
-      "linearizable",
-    ).optional(),
+    ...versionKeys,
     ...seedKeys,
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
     plan: doc(z.array(planned), "Explicit scenarios: every operation of every client.").optional(),

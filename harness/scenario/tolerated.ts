@@ -9,6 +9,7 @@ import { type Catalogue, protocolOf, worldOf } from "./catalogue.ts";
 import { type ReadItem, readItem } from "./items.ts";
 import type { Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";
+import { isMarkedExplicit } from "./stored/format.ts";
 import { checkTolerance } from "./values/tolerance.ts";
 import { faultKinds, type Item } from "./values/tolerated-kinds.ts";
 
@@ -28,7 +29,7 @@ export interface Tolerated {
 const nothing: Tolerated = { items: [], notes: [] };
 
 /** Other words for the same fault. */
-const synonyms: Readonly<Record<string, string>> = { "power-cut": "crash", "delay-thread": "delay-goroutine" };
+const synonyms: Readonly<Record<string, string>> = { "power-cut": "crash" };
 
 /** The words under `doesNotTolerate` that rule this item out. */
 function wordsFor(item: Item): string[] {
@@ -64,7 +65,7 @@ export function readTolerated(
   const at = file.faults?.indexOf(toleratedWord) ?? -1;
   if (at < 0) return nothing;
   const path = ["faults", at];
-  if (file.format !== undefined) {
+  if (isMarkedExplicit(file)) {
     report(path, "explicit", "an explicit scenario cannot have random values; write one item for each fault, with its own time");
     return nothing;
   }

@@ -104,10 +104,3 @@ export function documentPaths(text: string, workloads: readonly Workload[]): Rea
   if ("data" in yaml) walk(yaml.data, "");
   return found;
 }
-
-/** The `format` of an explicit scenario's text; undefined for any other. */
-export function statedFormat(text: string): number | undefined {
-  const yaml = readYaml(text);
-  const { format } = Object("data" in yaml ? yaml.data : {});
-  return typeof format === "number" ? format : undefined;
-}

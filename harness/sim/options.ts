@@ -32,8 +32,6 @@ export interface ClusterOptions {
   readonly monitoring?: MonitorOptions | undefined;
   /** A further such node for seedquake's own requests. No fault is aimed at it, and neither the trace nor the count of messages has its traffic. */
   readonly hiddenClient?: MonitorOptions | undefined;
-  /** The `Format` of the scenario. Default: the latest. */
-  readonly format?: number | undefined;
   /** The disk model of all machines. Default: each machine's own. */
   readonly diskModel?: DiskModelName | undefined;
   /** See `MachineContext`. Default: `defaultEpochMs`. */

@@ -1,6 +1,5 @@
 /** Creates the parts of a simulated cluster, and connects them with each other. */
 
-import { latestFormat } from "../compat/formats.ts";
 import type { Node, NodeId, Tolerance } from "../protocol.ts";
 import { DefaultClient } from "./clients/default-client.ts";
 import { LocalClient } from "./clients/local-client.ts";
@@ -177,9 +176,8 @@ export function createParts(options: ClusterOptions): ClusterParts {
   });
   const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
   const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs?.() ?? 0);
-  const { format = latestFormat, diskModel, epochMs = defaultEpochMs } = options;
+  const { diskModel, epochMs = defaultEpochMs } = options;
   const contextDependencies = {
-    format,
     diskModel,
     epochMs,
     streamTimeoutUs: options.streamTimeoutUs,

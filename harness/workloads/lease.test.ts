@@ -3,9 +3,6 @@ import { describe, expect, test } from "vitest";
 import { expectedResponses } from "../check/checkers/expected.ts";
 import type { Operation } from "../check/history.ts";
 import { checkLinearizable } from "../check/index.ts";
-import { latestFormat } from "../compat/formats.ts";
-import { type Catalogue, workloadOf } from "../scenario/catalogue.ts";
-import type { Format } from "../worlds/scenario.ts";
 import { lease } from "./lease.ts";
 import type { Op } from "./workload.ts";
 
@@ -121,14 +118,8 @@ describe("lease: the model", () => {
     expect(verdicts.filter((one) => one === "valid").length).toBeGreaterThan(200);
   });
 
-  test("demands consecutive tokens only of an app whose counterexample has an earlier format", () => {
-    const protocols = [{ name: "app", world: { runs: "app" } }, { name: "protocol" }];
-    const catalogue = { protocols, workloads: [lease], faults: [] } as unknown as Catalogue;
-    const acceptsGap = (protocol: string, format: Format): boolean => {
-      const { model } = workloadOf({ workload: { name: "lease", settings: {} }, protocol, format }, catalogue);
-      return model!.step(model!.init, { f: "acquire" }, { granted: 2 }) !== undefined;
-    };
-    expect([acceptsGap("app", 6), acceptsGap("app", latestFormat), acceptsGap("protocol", 3)]).toEqual([false, true, true]);
+  test("accepts a gap between two tokens", () => {
+    expect(lease.model!.step(lease.model!.init, { f: "acquire" }, { granted: 2 })).toBeDefined();
   });
 
   test("allows a release with an unknown outcome to have happened or not", () => {

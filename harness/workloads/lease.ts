@@ -60,17 +60,6 @@ const model: Model<Lease, LeaseOp, LeaseResult> = {
   readOnly: ({ f }, output) => f !== "acquire" && output === undefined,
 };
 
-/** The model of earlier formats, in which the tokens are 1, 2, 3 and so on. */
-const consecutiveModel: typeof model = {
-  ...model,
-  step(state, op, output) {
-    if (op.f !== "acquire" || (output as Acquired | undefined)?.taken !== undefined) return model.step(state, op, output);
-    const next = state.token + 1;
-    return ((output as Acquired | undefined)?.granted ?? next) === next ? { token: next, over: false } : undefined;
-  },
-  readOnly: ({ f }, output) => f === "holder" && output !== null,
-};
-
 const isNewer = (token: unknown, state: Lease): token is number => typeof token === "number" && token > state.token;
 
 function applyAcquire(state: Lease, output: Acquired | undefined): Lease | undefined {
@@ -178,12 +167,6 @@ export const lease: Workload<Settings> = {
 
   model: model as unknown as Model<unknown, Op, unknown>,
   checkers: [lasts],
-};
-
-/** The workload as apps and programs had it in earlier formats. */
-export const leaseWithConsecutiveTokens: Workload<Settings> = {
-  ...lease,
-  model: consecutiveModel as unknown as Model<unknown, Op, unknown>,
 };
 
 function operation({ lease }: Settings, f: LeaseOp["f"]): LeaseOp {

@@ -181,8 +181,8 @@ export interface Workload<Settings = unknown> {
    */
   probes(settings: Settings, client: NodeId, round: number): readonly Op[];
   /**
-   * Reads that come before the final requests, where those would overwrite the evidence of a lost write. `nth`: the client's number, from 0. They are
-   * made for apps and in format 3, unless the workload's setting `final-reads` decides. Default: those of the final requests that only read.
+   * Reads that come before the final requests, where those would overwrite the evidence of a lost write. `nth`: the client's number, from 0. The
+   * workload's setting `final-reads` can turn them off. Default: those of the final requests that only read.
    */
   finalReads?(settings: Settings, nth: number, run?: RunSoFar): readonly Op[];
   /** Whether one of the `finalReads` has to be retried although it got this response, such as a transaction that was aborted. */

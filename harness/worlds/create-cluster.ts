@@ -68,7 +68,6 @@ export function createCluster(
       setup.old?.world === undefined && cluster.versions?.of(ctx.id) === "old"
         ? setup.old!.create(ctx, scenario.old!.options)
         : servers.create(ctx, protocolOptions),
-    format: setup.format,
     diskModel: scenario.disk,
     epochMs: scenario.date?.epochMs,
     ...(clients.createClient !== undefined && {
@@ -97,7 +96,7 @@ export function createCluster(
     ...(mutation === undefined ? {} : { mutation }),
   });
   resolveOperations(setup, cluster);
-  if (hasDamagedFiles(protocol, scenario, setup.format)) {
+  if (hasDamagedFiles(protocol, scenario)) {
     const { serviceRoles = [] } = protocol.world!;
     cluster.hasDamagedFiles = (node) => !serviceRoles.includes(cluster.role(node));
   }

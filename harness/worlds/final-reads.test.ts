@@ -43,7 +43,7 @@ function runOf(settings: string, { forgets = "", abortsFromMs = Number.POSITIVE_
   const text = `protocol: lists
 workload: { list-append: { operations: 100, within: 1s${settings} } }
 faults: [{ pause: c1, at: 1s, for: 200ms }]`;
-  return runTraced(prepare({ ...loadScenario(text, "x.yaml", catalogue), format: 3 }, catalogue), 1);
+  return runTraced(prepare(loadScenario(text, "x.yaml", catalogue), catalogue), 1);
 }
 
 const stepsOf = (operations: readonly { input: Record<string, unknown> }[]) =>

@@ -2,15 +2,13 @@
 
 import type { Settled } from "../check/checkers/recording.ts";
 import { finalRequestId, isFinalRequest } from "../check/final-requests.ts";
-import { type Legacy, legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
 import type { GroupHealth } from "../sim/servers/health.ts";
 import type { Op, RunSoFar } from "../workloads/workload.ts";
 import { ComparedRound } from "./servers/each-server/compared-round.ts";
-import type { Round, RoundOptions } from "./servers/each-server/directed.ts";
+import type { RoundOptions } from "./servers/each-server/directed.ts";
 import { type FrequentFailures, sample } from "./servers/each-server/sample.ts";
-import { type FinalRequestRules, finalRequestRulesOf } from "./servers/final-request-rules.ts";
 import { type Failures, retryPauseUs } from "./servers/retry-pauses.ts";
 import { Streak, type StreakOptions } from "./servers/service-requests/streak.ts";
 import { noteExpiry, waitLimitUs } from "./servers/short-wait.ts";
@@ -29,10 +27,8 @@ export interface FinalRequestOptions extends Pick<StreakOptions, "restartedByUs"
   readonly mayRecoverSlowly?: boolean | undefined;
   /** See `WorldOptions`. */
   readonly hasViolation?: (() => boolean) | undefined;
-  /** Whether the system is an app or a program. Its clients read before their final requests in every format. */
+  /** Whether the system is an app or a program. */
   readonly isHosted: boolean;
-  /** When a fault first had an effect beyond the usual network conditions; Infinity if none had. */
-  readonly firstEffectUs: () => number;
   /** A round above all that the run has used. Default: 0. */
   readonly firstRound?: number;
   /** How many rounds the plan has used, which are added to that. See `Plan.finalRound`. */
@@ -72,8 +68,6 @@ export class FinalRequests {
   private readonly setup: Setup;
   private readonly cluster: Cluster;
   private readonly options: FinalRequestOptions;
-  private readonly legacy: Legacy;
-  private readonly rules: FinalRequestRules;
   private readonly settings: unknown;
   private readonly readsFirst: boolean;
   private readonly run: RunSoFar;
@@ -84,16 +78,14 @@ export class FinalRequests {
   isLate = false;
 
   constructor(setup: Setup, cluster: Cluster, options: FinalRequestOptions) {
-    const { scenario, format = 1 } = setup;
+    const { scenario } = setup;
     this.setup = setup;
     this.cluster = cluster;
     this.options = options;
-    this.legacy = legacyOf(format);
-    this.rules = finalRequestRulesOf(format);
     this.freshRound = options.firstRound ?? 0;
     this.settings = scenario.workload.settings;
     const chosen = (this.settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"];
-    this.readsFirst = chosen ?? (options.isHosted || !this.legacy.finalRequestsFirst);
+    this.readsFirst = chosen ?? true;
     this.run = { clients: scenario.clients.length, operations: cluster.operations.map(({ op }) => op as Op) };
   }
 
@@ -102,7 +94,7 @@ export class FinalRequests {
     const { routes, stop } = this.cluster;
     // A streak already goes to each entry of a service.
     if (this.isService) return false;
-    return routes.areUsed && routes.servers.length > 1 && !this.legacy.undirectedFinalRequests && stop === undefined;
+    return routes.areUsed && routes.servers.length > 1 && stop === undefined;
   }
 
   /**
@@ -134,7 +126,7 @@ export class FinalRequests {
     if (creditUs > 0 && cluster.stop === undefined) cluster.runUntil(endUs + creditUs);
     if (waiting.size > 0 && this.extraTimeUs() > 0) {
       this.isLate = true;
-      const fromUs = this.rules.extraTimeFromUs(startUs, cluster.nowUs);
+      const fromUs = cluster.nowUs;
       cluster.runWhile(fromUs + this.extraTimeUs(), () => waiting.size > 0);
       if (cluster.nowUs >= fromUs + this.extraTimeUs()) noteExpiry(this.setup);
     }
@@ -260,9 +252,9 @@ export class FinalRequests {
     return waitLimitUs(this.setup, this.setup.scenario.settleUs, this.cluster.earlierWaitUs);
   }
 
-  private runRound(options: RoundOptions): Round {
-    const { hasViolation, firstEffectUs } = this.options;
-    const round = this.rules.createRound(this.setup, this.cluster, { ...options, hasViolation }, firstEffectUs);
+  private runRound(options: RoundOptions): ComparedRound {
+    const { hasViolation } = this.options;
+    const round = new ComparedRound(this.setup, this.cluster, { ...options, hasViolation });
     const startUs = this.cluster.nowUs;
     round.run();
     if (this.cluster.nowUs - startUs >= this.patienceUs()) noteExpiry(this.setup);
@@ -331,7 +323,7 @@ export class FinalRequests {
 
   /** Counts a failure, and returns the pause before its retry in µs. */
   private backOff(progress: Progress, { invokedAtUs }: ClientOperation): number {
-    if (this.setup.protocol.world?.hasCompleteServers !== true || this.legacy.immediateRetries) return 0;
+    if (this.setup.protocol.world?.hasCompleteServers !== true) return 0;
     const { nowUs } = this.cluster;
     progress.failures ??= { count: 0, sinceUs: nowUs };
     progress.failures.count++;

@@ -2,7 +2,6 @@
 
 import type { Settled } from "../check/checkers/recording.ts";
 import { finalRequestId, isFinalRequest } from "../check/final-requests.ts";
-import { legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";
@@ -32,7 +31,7 @@ interface Progress {
 
 /**
  * Each client sends `reads` to each server, with the server's name in the field `replica`, and retries those that fail. Returns the clients
- * that are not done at `endUs`. From format 3 on, the time is extended for as long as responses arrive, as there may be many reads.
+ * that are not done at `endUs`. The time is extended for as long as responses arrive, as there may be many reads.
  */
 export function makeLastReads(
   setup: Setup,
@@ -40,14 +39,14 @@ export function makeLastReads(
   reads: readonly Op[],
   options: LastReadOptions,
 ): Settled["unanswered"] {
-  const { scenario, workload, format = 1 } = setup;
+  const { scenario, workload } = setup;
   const { isHosted, endUs, extraTimeUs } = options;
   const waiting = new Map<NodeId, Progress>();
   /** The servers that have refused a client's reads. */
   const refusing = new Set<unknown>();
   let isLate = false;
   let deadlineUs = endUs;
-  const backsOff = setup.protocol.world?.hasCompleteServers === true && !legacyOf(format).eagerClients;
+  const backsOff = setup.protocol.world?.hasCompleteServers === true;
   const pauseUs = (failures: Failures, invokedAtUs: number): number => {
     if (isLate) return latePauseUs;
     return backsOff ? retryPauseUs("last read", failures, { invokedAtUs, nowUs: cluster.nowUs, deadlineUs }) : 0;
@@ -63,7 +62,7 @@ export function makeLastReads(
     if (outcome === "ok") {
       state.at++;
       state.failures = undefined;
-      if (!legacyOf(format).finalRequestsFirst) deadlineUs = Math.max(deadlineUs, cluster.nowUs + scenario.settleUs);
+      deadlineUs = Math.max(deadlineUs, cluster.nowUs + scenario.settleUs);
     } else {
       state.round++;
       state.failures ??= { count: 0, sinceUs: cluster.nowUs };
@@ -72,11 +71,10 @@ export function makeLastReads(
     }
     if (state.at < state.ops.length) send(client, state.failures && pauseUs(state.failures, invokedAtUs));
     else waiting.delete(client);
-    if (waiting.size === 0 && (!legacyOf(format).finalRequestsFirst || !cluster.judgesEnd)) cluster.finish();
+    if (waiting.size === 0) cluster.finish();
   };
-  for (const client of scenario.clients) {
-    const ops = replicasOf(setup, cluster, client, options).flatMap((replica) => reads.map((op) => ({ ...op, replica })));
-    if (ops.length === 0) continue;
+  const ops = replicasOf(setup, cluster, options).flatMap((replica) => reads.map((op) => ({ ...op, replica })));
+  for (const client of ops.length === 0 ? [] : scenario.clients) {
     waiting.set(client, { round: 0, at: 0, ops });
     send(client);
   }
@@ -95,16 +93,10 @@ export function makeLastReads(
   }));
 }
 
-/** The servers that a client reads. */
-function replicasOf(
-  { scenario, format = 1 }: Setup,
-  cluster: Cluster,
-  client: NodeId,
-  { isHosted, standbys }: LastReadOptions,
-): readonly NodeId[] {
+/** The servers that the clients read. */
+function replicasOf({ scenario }: Setup, cluster: Cluster, { standbys }: LastReadOptions): readonly NodeId[] {
   const role = scenario.policy.role ?? scenario.servers[0]?.role;
   const initial = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
   const servers = (role === scenario.membership ? cluster.operator?.members : undefined) ?? initial;
-  if (legacyOf(format).finalRequestsFirst) return isHosted ? servers : [client];
   return servers.filter((id) => !cluster.isGone(id) && !cluster.damagedServers.has(id) && !standbys.includes(id));
 }

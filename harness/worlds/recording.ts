@@ -1,17 +1,16 @@
 /** Reads the recording of a run from its cluster. */
 
-import type { Op, RecordedOperation, Recording } from "../check/checkers/recording.ts";
+import type { Op, RecordedOperation, Recording, Settled } from "../check/checkers/recording.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
 import { countOf } from "../text/count.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import { lostServers } from "./lost-servers.ts";
 import type { Plan } from "./scenario.ts";
 import { countRequests, soleServerOf } from "./servers/each-server/requests.ts";
-import type { Settlement } from "./settle.ts";
 import { memberCount, type Setup, toleranceDuring } from "./world.ts";
 
 /** `settled`: undefined if the run has ended early. */
-export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Settlement | undefined): Recording {
+export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Settled | undefined): Recording {
   const maintenance = hasMaintenance(setup) ? cluster.operations.filter(({ op }) => isMaintenance(op)) : [];
   const operations = maintenance.length === 0 ? cluster.operations : cluster.operations.filter(({ op }) => !isMaintenance(op));
   const performed = maintenance.flatMap(({ op, outcome }) => (outcome === "ok" ? (op as Op).f : []));
@@ -35,7 +34,7 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
     states: cluster.nodeStates,
     effects: cluster.effectCounts,
     firstEffectsUs: cluster.firstEffectsUs,
-    digest: settled?.digest ?? cluster.digestText(),
+    digest: cluster.digestText(),
     events: cluster.events,
     ...(cluster.excessWork > 0 && { excessWork: cluster.excessWork }),
     messages: { sent: cluster.messages, ...cluster.fates },

@@ -95,9 +95,6 @@ export interface Claim {
   readonly because: string;
 }
 
-/** The version of the behaviour that an explicit scenario replays. compat/formats.ts lists the differences. */
-export type Format = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11;
-
 /** The search strategies for any system. */
 export type GeneralStrategyName =
   | "mixture"
@@ -168,7 +165,7 @@ export interface Scenario {
   readonly live?: true;
   /** Set if it only stands for a test suite in the reports of `seedquake race`. It has no file and no seeds. */
   readonly testCommand?: string;
-  /** The mutant's name, never its id or an old name. */
+  /** The mutant's name, never its id. */
   readonly mutant?: string;
   /** The id of a bug that `seedquake mutate` planted. */
   readonly mutation?: string;
@@ -268,14 +265,7 @@ export interface Scenario {
   readonly failsIfStale?: true;
   /** Set if each seed varies the explicit plan. `suite` is the file that lists the regression, and `longestUs` its key `longest`. */
   readonly variations?: { readonly suite: string; readonly longestUs: Readonly<Record<string, number>> };
-  /**
-   * Set for `format: 1`. In an app, a kill then resets every connection, a power cut tears no write, and a full disk refuses every change. Real
-   * systems can do all three, and saved counterexamples rely on them.
-   */
-  readonly hasPlainFaults?: boolean;
-  /** For an explicit scenario: the format that it states. */
-  readonly format?: Format;
-  /** For an explicit scenario (`format: 1`): its plan, and the seed for message delays and losses. Nothing else is generated. */
+  /** For an explicit scenario: its plan, and the seed for message delays and losses. Nothing else is generated. */
   readonly explicit?: { readonly seed: number; readonly plan: Plan };
   /** For an explicit scenario: the edition that saved it. Absent if it was written by hand, or by a release up to 0.13.0. */
   readonly edition?: number;
@@ -323,8 +313,18 @@ export function isCase({ case: own, aliases = [] }: Pick<Scenario, "case" | "ali
   return own === wanted || aliases.some((name) => name.case === wanted);
 }
 
+/** What a run does besides its operations and faults. See run-choices.ts. */
+export interface RunChoices {
+  /** The order of the steps at the end of the run. See settle.ts. */
+  readonly ending: "quiet-first" | "requests-first";
+  /** For Docker containers. Each health check starts a process, so most runs have them only until they first succeed. */
+  readonly healthChecks?: "at-start" | "throughout";
+  /** For Linux servers: how long those that were restarted are watched at the end. See servers/long-watch.ts. */
+  readonly watch?: "short" | "long";
+}
+
 /** The plan of one run. Plain JSON. Each part has an id and an absolute time, so that removing one part does not move the others. */
-export interface Plan {
+export interface Plan extends Partial<RunChoices> {
   /** The profile that has planned it. Counterexamples do not keep it. */
   readonly profile?: ProfileName;
   readonly operations: readonly PlannedOperation[];

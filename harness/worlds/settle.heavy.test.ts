@@ -155,17 +155,17 @@ describe("the last reads", () => {
 it("reads a key before a final request overwrites it", () => {
   const lines = (more: string): string =>
     `nodes: 1\nworkload: { key-value: { operations: 4, within: 100ms, mix: { write: 1 }${more} } }
-faults: [{ crash: n1, at: 500ms, back-after: 10ms }]\ncheck: [linearizable]`;
+faults: [{ crash: n1, at: 500ms, for: 10ms }]\ncheck: [linearizable]`;
   expect([violated(lines("")), violated(lines(", final-reads: false"))]).toEqual([["linearizable"], []]);
 });
 
-it("replays a counterexample in the order of its format", () => {
+it("replays a counterexample in the order that it states", () => {
   const catalogue = catalogueOf({});
   const prepared = load(`${cutOff("set-full")}check: [converges]`);
   const text = writeExplicit(asExplicit(prepared.scenario, 1, prepared.plan(1), catalogue), catalogue);
   const replay = (saved: string) => runOnce(prepare(loadScenario(saved, "saved.yaml", catalogue), catalogue), 1);
   expect(replay(text)).toMatchObject({ verdict: "invalid", digest: runOnce(prepared, 1).digest });
-  expect(replay(text.replace("format: 3", "format: 1")).verdict).toBe("valid");
+  expect(replay(text.replace("ending: quiet-first", "ending: requests-first")).verdict).toBe("valid");
 });
 
 it("waits for a message that a slow lane delays beyond the settle time", () => {
@@ -175,36 +175,35 @@ faults: [{ slow-lane: all, clients: keep, share: 100%, extra: 4s, at: 0s, for: 2
 });
 
 describe("the failed final requests of Linux servers", () => {
-  function run(format: 5 | 6, writesFromMs: number) {
+  function run(writesFromMs: number) {
     const prepared = load("clients: 1\nworkload: { set-full: { operations: 1, within: 1s } }\ncheck: [invariants]\nsettle: 20s", {
       writesFromMs,
     });
     const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true as const } };
-    return runTraced({ ...prepared, protocol, format, invariants: [] }, 1, { plan: { operations: [], faults: [], healAtUs: 0 } });
+    return runTraced({ ...prepared, protocol, invariants: [] }, 1, { plan: { operations: [], faults: [], healAtUs: 0 } });
   }
 
-  it("back off, except in earlier formats", () => {
-    expect(run(5, 10_000).history.length).toBeGreaterThan(5 * run(6, 10_000).history.length);
+  it("back off", () => {
+    expect(run(10_000).history.length).toBeLessThan(300);
   });
 
   it("still see a recovery just before the deadline", () => {
-    expect([19_900, 20_100].map((ms) => run(6, ms).verdict)).toEqual(["valid", "invalid"]);
+    expect([19_900, 20_100].map((ms) => run(ms).verdict)).toEqual(["valid", "invalid"]);
   });
 });
 
 describe("the failed last reads of Linux servers", () => {
-  function run(format: 8 | 9, readsFromMs: number) {
+  function run(readsFromMs: number) {
     const prepared = load("clients: 1\nworkload: { set-full: { operations: 1, within: 1s } }\ncheck: [converges]\nsettle: 20s", {
       readsFromMs,
     });
     const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true as const } };
-    const setup = { ...prepared, protocol, format, invariants: [] };
-    // This seed makes its last reads before its final requests.
-    return runTraced(setup, 2, { plan: { operations: [], faults: [], healAtUs: 0 } });
+    const setup = { ...prepared, protocol, invariants: [] };
+    return runTraced(setup, 2, { plan: { operations: [], faults: [], healAtUs: 0, ending: "quiet-first" } });
   }
 
-  it("back off, except in earlier formats", () => {
-    expect(run(8, 30_000).history.length).toBeGreaterThan(5 * run(9, 30_000).history.length);
+  it("back off", () => {
+    expect(run(30_000).history.length).toBeLessThan(300);
   });
 
   it("do not wait again for servers that were awaited as standbys, but grant the whole limit", () => {
@@ -217,12 +216,11 @@ describe("the failed last reads of Linux servers", () => {
       return original.call(this, { ...settings, mayRecoverSlowly: true });
     });
     onTestFinished(() => void vi.restoreAllMocks());
-    expect(run(9, 155_000).verdict).toBe("valid");
-    expect(run(9, 220_000).violation?.check).toBe("liveness");
-    expect(run(8, 220_000).verdict).toBe("valid");
+    expect(run(155_000).verdict).toBe("valid");
+    expect(run(220_000).violation?.check).toBe("liveness");
   });
 
   it("still see a recovery just before the deadline", () => {
-    expect([39_900, 40_100].map((ms) => run(9, ms).verdict)).toEqual(["valid", "invalid"]);
+    expect([39_900, 40_100].map((ms) => run(ms).verdict)).toEqual(["valid", "invalid"]);
   });
 });

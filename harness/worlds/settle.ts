@@ -1,41 +1,75 @@
-/** The end of a run: after the heal every client must get responses again, within the time that the scenario gives. */
+/**
+ * The end of a run. After the heal, every client must get responses again within the scenario's `settle` time, and the final state must be correct.
+ *
+ * The end consists of these steps:
+ * - The *quiet time*: the system runs without any request, so that it can recover.
+ * - The *last reads*: every client reads from every server, for the checkers that verify the final state.
+ * - The *final requests*: every client writes and reads, which shows that the system works again. Then each server is asked by itself.
+ *
+ * Final requests are writes, so they can repair or overwrite what the faults have left behind. Most runs therefore check the final state before
+ * them. But that order gives the system longer to recover, and never tests writes during the recovery. So the plan chooses one of two orders:
+ *
+ *     quiet-first:     quiet time, last reads, monitors judge the end, final requests
+ *     requests-first:  final requests, the rest of the settle time, last reads (and the monitors judge the end afterwards)
+ */
 
 import type { Settled } from "../check/checkers/recording.ts";
-import { legacyOf } from "../compat/formats.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Remark } from "../sim/model/remarks.ts";
 import type { Op } from "../workloads/workload.ts";
 import { type FinalRequestOptions, FinalRequests } from "./final-requests.ts";
 import { makeLastReads } from "./last-reads.ts";
-import { finalRequestRulesOf } from "./servers/final-request-rules.ts";
-import { isOneIn } from "./servers/first-start.ts";
+import type { RunChoices } from "./scenario.ts";
 import type { Setup } from "./world.ts";
 
-export interface SettleOptions extends FinalRequestOptions {
-  /** The seed of the run's randomness, which a counterexample keeps. */
-  readonly seed: number;
+export interface SettleOptions extends FinalRequestOptions, Pick<RunChoices, "ending"> {
   /** Whether the faults have exceeded what the system tolerates, so that monitors may wait in vain. */
   readonly isExcused: boolean;
   /** The last reads begin this much earlier than usual, and keep their deadline. In µs. */
   readonly skippedQuietUs?: number;
 }
 
-/** `digest`: see `settle`. */
-export type Settlement = Settled & { readonly digest?: string };
+const lateRecovery: Remark = { kind: "warning", text: "clients waited longer than `settle` for a response" };
 
-/** One seed in so many sends its final requests right after the heal. */
-const finalRequestsFirstEvery = 4;
+/** Runs the end in the order that the options name. The result lists the clients that got no response. */
+export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settled {
+  const steps = new EndSteps(setup, cluster, options);
+  return options.ending === "quiet-first" ? endQuietFirst(steps) : endRequestsFirst(steps);
+}
 
-const lateRecovery = { kind: "warning", text: "clients waited longer than `settle` for a response" } as const;
+function endQuietFirst(steps: EndSteps): Settled {
+  const quietEndUs = steps.deadlineUs();
+  steps.waitQuietly(quietEndUs);
+
+  const read = steps.makeLastReads(quietEndUs);
+  if (isUnanswered(read)) return read;
+  if (!steps.letMonitorsJudge()) return { unanswered: [] };
+
+  const endUs = steps.deadlineUs();
+  const sent = steps.sendAfterQuietTime(endUs);
+  if (isUnanswered(sent)) return sent;
+
+  return steps.finish(sent, endUs, { mayWrite: true });
+}
+
+function endRequestsFirst(steps: EndSteps): Settled {
+  const endUs = steps.deadlineUs();
+  const sent = steps.sendDuringRecovery(endUs);
+  if (isUnanswered(sent)) return sent;
+
+  const read = steps.makeLastReads(endUs);
+  if (isUnanswered(read)) return read;
+
+  // Further writes would disturb a final state that has yet to be judged.
+  return steps.finish(sent, endUs, { mayWrite: !steps.checksFinalState });
+}
+
+const isUnanswered = ({ unanswered }: Settled): boolean => unanswered.length > 0;
 
 function lastReadsOf({ scenario, workload }: Setup): Op[] {
   return (workload.checkers ?? []).flatMap((checker) =>
     scenario.check.includes(checker.name) ? (checker.lastReads?.(scenario.workload.settings) ?? []) : [],
   );
-}
-
-function waitsBeforeFinalRequests(setup: Setup, seed: number): boolean {
-  return !legacyOf(setup.format ?? 1).finalRequestsFirst && !isOneIn(finalRequestsFirstEvery, setup, seed);
 }
 
 /** Whether the run has last reads, which follow the whole settle time. */
@@ -44,72 +78,108 @@ export function hasLastReads(setup: Setup): boolean {
 }
 
 /** Whether this run judges the final state after its final requests, so that further writes would disturb that. */
-export function isEndStillJudged(setup: Setup, cluster: Cluster, seed: number): boolean {
-  return (cluster.judgesEnd || hasLastReads(setup)) && !waitsBeforeFinalRequests(setup, seed);
+export function isEndStillJudged(setup: Setup, cluster: Cluster, { ending }: RunChoices): boolean {
+  return ending === "requests-first" && (cluster.judgesEnd || hasLastReads(setup));
 }
 
-/**
- * Final requests are writes, and can repair or overwrite what the faults have left behind. So checks of the final state come first: the system gets
- * the settle time without any request, then clients make the last reads, monitors judge the end, and only then the final requests are sent.
- *
- * That order gives the system longer to respond to final requests, and never tests writes during its recovery. So some seeds, and all of formats 1 and 2,
- * send the final requests first. Up to format 6, `digest` is that at the last client's response.
- */
-export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settlement {
-  const { scenario, format = 1 } = setup;
-  const { skippedQuietUs = 0 } = options;
-  const lastReads = lastReadsOf(setup);
-  const needsWholeTime = cluster.judgesEnd || lastReads.length > 0;
-  const isQuietFirst = waitsBeforeFinalRequests(setup, options.seed);
-  const remarks: Remark[] = [];
-  const read = (endUs: number): Settled["unanswered"] => {
-    if (lastReads.length === 0 || cluster.stop !== undefined) return [];
-    const leftUs = endUs - cluster.nowUs;
-    const finalRequests = new FinalRequests(setup, cluster, options);
-    const beganUs = cluster.nowUs;
-    const standbys = finalRequests.findStandbys(lastReads);
-    const waitedUs = legacyOf(format).repeatedWaits ? 0 : cluster.nowUs - beganUs;
-    for (const server of standbys)
-      remarks.push({ kind: "warning", text: `${server} failed the last reads as a standby would, so its data was not checked` });
-    const extraTimeUs = (): number =>
-      finalRequestRulesOf(format).extendsLastReads ? Math.max(0, finalRequests.extraTimeUs() - waitedUs) : 0;
-    const { isHosted } = options;
-    return makeLastReads(setup, cluster, lastReads, { isHosted, endUs: cluster.nowUs + leftUs, standbys, extraTimeUs });
-  };
+/** The steps that both orders are made of. All times are in µs. */
+class EndSteps {
+  /** Whether a monitor or a checker judges the final state. The system then gets the whole settle time to reach it. */
+  readonly checksFinalState: boolean;
+  private readonly setup: Setup;
+  private readonly cluster: Cluster;
+  private readonly options: SettleOptions;
+  private readonly skippedQuietUs: number;
+  private readonly remarks: Remark[] = [];
+  private knownRequests: FinalRequests | undefined;
 
-  // A delayed message can outlast its fault. The system gets at least half of the settle time after the last one.
-  const deadlineUs = (): number =>
-    Math.max(cluster.graceEndsUs + scenario.settleUs, cluster.slowLanesEmptyUs + Math.floor(scenario.settleUs / 2));
-
-  if (isQuietFirst) {
-    const quietEndUs = deadlineUs();
-    if (needsWholeTime) cluster.runUntil(quietEndUs - skippedQuietUs);
-    else cluster.runWhileAwaited(quietEndUs);
-    const unanswered = read(quietEndUs + scenario.settleUs);
-    if (unanswered.length > 0) return { unanswered, fromUs: quietEndUs };
-    cluster.end(options.isExcused);
-    if (cluster.stop !== undefined) return { unanswered: [] };
-    cluster.goOn();
+  constructor(setup: Setup, cluster: Cluster, options: SettleOptions) {
+    this.setup = setup;
+    this.cluster = cluster;
+    this.options = options;
+    this.skippedQuietUs = options.skippedQuietUs ?? 0;
+    this.checksFinalState = cluster.judgesEnd || hasLastReads(setup);
   }
-  const fromUs = cluster.nowUs;
-  const endUs = deadlineUs();
-  const lastsUntilEnd = needsWholeTime && !isQuietFirst;
-  const finalRequests = new FinalRequests(setup, cluster, options);
-  const sent =
-    isQuietFirst && finalRequests.canAskEachServer
-      ? finalRequests.sendAfterReadingEachServer(endUs)
-      : finalRequests.send({ endUs, lastsUntilEnd: lastsUntilEnd && skippedQuietUs === 0 });
-  if (sent.unanswered.length > 0) return { fromUs, ...sent };
-  if (lastsUntilEnd && skippedQuietUs > 0) cluster.linger(Math.max(0, endUs - skippedQuietUs - cluster.nowUs));
-  const unanswered = isQuietFirst ? [] : read(endUs + scenario.settleUs);
-  if (unanswered.length > 0) return { unanswered, fromUs: endUs };
-  // Further writes would disturb a final state that has yet to be judged.
-  const asksEachServer = finalRequests.canAskEachServer && !lastsUntilEnd && !options.isExcused;
-  const ofEachServer = asksEachServer ? finalRequests.sendToEachServer() : undefined;
-  if (ofEachServer !== undefined && ofEachServer.unanswered.length > 0) return ofEachServer;
-  const early = legacyOf(format).earlyDigest && { digest: cluster.digestText() };
-  cluster.runWhileAwaited(asksEachServer ? deadlineUs() : endUs);
-  remarks.push(...(ofEachServer?.remarks ?? []));
-  if (finalRequests.isLate) remarks.push(lateRecovery);
-  return { ...sent, ...ofEachServer, ...(remarks.length > 0 && { remarks }), ...early };
+
+  /** They are created when they are first sent, because their reads depend on the operations before them. */
+  private get requests(): FinalRequests {
+    this.knownRequests ??= new FinalRequests(this.setup, this.cluster, this.options);
+    return this.knownRequests;
+  }
+
+  /** The end of the settle time that begins now. A delayed message can outlast its fault, so at least half of that time follows the last one. */
+  deadlineUs(): number {
+    const { graceEndsUs, slowLanesEmptyUs } = this.cluster;
+    const { settleUs } = this.setup.scenario;
+    return Math.max(graceEndsUs + settleUs, slowLanesEmptyUs + Math.floor(settleUs / 2));
+  }
+
+  /** If nothing judges the final state, the quiet time lasts only while a monitor waits for something. */
+  waitQuietly(untilUs: number): void {
+    if (this.checksFinalState) this.cluster.runUntil(untilUs - this.skippedQuietUs);
+    else this.cluster.runWhileAwaited(untilUs);
+  }
+
+  /** The reads have a settle time of their own, which counts from `fromUs`. */
+  makeLastReads(fromUs: number): Settled {
+    const { setup, cluster, options } = this;
+    const reads = lastReadsOf(setup);
+    if (reads.length === 0 || cluster.stop !== undefined) return { unanswered: [] };
+
+    const requests = new FinalRequests(setup, cluster, options);
+    const beganUs = cluster.nowUs;
+    const standbys = requests.findStandbys(reads);
+    for (const server of standbys)
+      this.remarks.push({
+        kind: "warning",
+        text: `${server} failed the last reads as a standby would, so its data was not checked`,
+      });
+
+    // The search for standbys does not shorten the settle time. It does count towards the extra time for a slow recovery.
+    const searchUs = cluster.nowUs - beganUs;
+    const endUs = fromUs + setup.scenario.settleUs + searchUs;
+    const extraTimeUs = (): number => Math.max(0, requests.extraTimeUs() - searchUs);
+    return {
+      unanswered: makeLastReads(setup, cluster, reads, { isHosted: options.isHosted, endUs, standbys, extraTimeUs }),
+      fromUs,
+    };
+  }
+
+  /** Lets the monitors judge the final state. Returns whether the run goes on. */
+  letMonitorsJudge(): boolean {
+    this.cluster.end(this.options.isExcused);
+    if (this.cluster.stop !== undefined) return false;
+    this.cluster.goOn();
+    return true;
+  }
+
+  /** Sends the final requests to a system that has had time to recover, so its servers should agree before the first write. */
+  sendAfterQuietTime(endUs: number): Settled {
+    const { requests } = this;
+    const fromUs = this.cluster.nowUs;
+    const sent = requests.canAskEachServer ? requests.sendAfterReadingEachServer(endUs) : requests.send({ endUs });
+    return isUnanswered(sent) ? { fromUs, ...sent } : sent;
+  }
+
+  /** Sends the final requests right after the heal. If the final state is judged, the rest of the settle time then passes. */
+  sendDuringRecovery(endUs: number): Settled {
+    const { cluster, checksFinalState, skippedQuietUs } = this;
+    const fromUs = cluster.nowUs;
+    const sent = this.requests.send({ endUs, lastsUntilEnd: checksFinalState && skippedQuietUs === 0 });
+    if (isUnanswered(sent)) return { fromUs, ...sent };
+    if (checksFinalState && skippedQuietUs > 0) cluster.linger(Math.max(0, endUs - skippedQuietUs - cluster.nowUs));
+    return sent;
+  }
+
+  /** Asks each server by itself if writes are allowed, and runs while a monitor waits for something. `sent`: the result of the final requests. */
+  finish(sent: Settled, endUs: number, { mayWrite }: { readonly mayWrite: boolean }): Settled {
+    const { requests } = this;
+    const asksEachServer = mayWrite && requests.canAskEachServer && !this.options.isExcused;
+    const ofEachServer = asksEachServer ? requests.sendToEachServer() : undefined;
+    if (ofEachServer !== undefined && isUnanswered(ofEachServer)) return ofEachServer;
+
+    this.cluster.runWhileAwaited(asksEachServer ? this.deadlineUs() : endUs);
+    const remarks = [...this.remarks, ...(ofEachServer?.remarks ?? []), ...(requests.isLate ? [lateRecovery] : [])];
+    return { ...sent, ...ofEachServer, ...(remarks.length > 0 && { remarks }) };
+  }
 }

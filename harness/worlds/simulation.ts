@@ -3,7 +3,7 @@
  * invokes them in this order inside `perform`, with its own steps between them.
  */
 
-import type { Recording } from "../check/checkers/recording.ts";
+import type { Recording, Settled } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
 import { Cluster, setGuards } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
@@ -13,11 +13,12 @@ import { attachCourse } from "./course.ts";
 import { createCluster, halted, rootsOf } from "./create-cluster.ts";
 import { FinalRequests } from "./final-requests.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
-import { firstEffects, longestOutageOf } from "./outages.ts";
+import { longestOutageOf } from "./outages.ts";
 import { type Purpose, purposeOf } from "./purpose.ts";
 import { countSimulation } from "./reasons.ts";
 import { exceededTolerance, recordedOperation, recordingOf } from "./recording.ts";
-import type { Plan } from "./scenario.ts";
+import { choicesOf } from "./run-choices.ts";
+import type { Plan, RunChoices } from "./scenario.ts";
 import { FaultSchedule, withStartFaults } from "./schedule-faults.ts";
 import { ClusterStage, offerOperation, type StageView } from "./servers/cluster-stage.ts";
 import { withoutExcluded } from "./servers/exclusions.ts";
@@ -25,7 +26,7 @@ import { startOf } from "./servers/first-start.ts";
 import { beginningOf, postponed } from "./servers/postponed.ts";
 import { type Direction, playScript } from "./servers/scripted-run.ts";
 import type { Director, Stage } from "./servers/stage.ts";
-import { type Settlement, type SettleOptions, settle } from "./settle.ts";
+import { type SettleOptions, settle } from "./settle.ts";
 import type { Deployment, Rollouts } from "./upgrades/rollouts.ts";
 import { attachRollouts, finishRollouts, pacing, withVersions } from "./upgrades/versioned-run.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "./world.ts";
@@ -62,8 +63,9 @@ let lastRun: Cluster | undefined;
 export class Simulation {
   readonly cluster: Cluster;
   readonly purpose: Purpose;
+  readonly choices: RunChoices;
   /** The result of the final requests or of the script. Undefined before that, and if the run has ended early. */
-  settled: Settlement | undefined;
+  settled: Settled | undefined;
   /** Whether the plan has run to its end, so that the heal and the final requests come next. A script does these itself. */
   awaitsHeal = false;
   private readonly setup: Setup;
@@ -91,6 +93,7 @@ export class Simulation {
     this.options = options;
     this.parts = parts;
     this.purpose = purposeOf(setup.scenario, options);
+    this.choices = choicesOf(setup, plan, seed);
     this.monitoring = monitoringOf(setup, () => this.cluster, parts.createMonitor);
     // While the system starts, a plan that will be postponed has no timed fault yet.
     this.firstFaultUs = firstFaultOf(setup, parts.postponesPlan === true ? postponed(plan, Number.POSITIVE_INFINITY) : plan);
@@ -130,7 +133,7 @@ export class Simulation {
 
   /** Before the plan of a run that describes the system: how each server of the clients' role responds. */
   describeResponses(): GroupHealth | undefined {
-    const options = { isHosted: true, firstEffectUs: () => Number.POSITIVE_INFINITY };
+    const options = { isHosted: true };
     const responses = new FinalRequests(this.setup, this.cluster, options).describe();
     this.cluster.goOn();
     return responses;
@@ -191,11 +194,10 @@ export class Simulation {
 
   /** Sends the final reads and the final requests. Returns whether every client got its responses. */
   sendFinalRequests({ outagesExtendSettle, ...settings }: FinalRequestSettings): boolean {
-    const { setup, cluster, plan, seed, isExcused } = this;
-    const firstEffectUs = (): number => Math.min(...firstEffects(setup, plan, cluster.firstEffectsUs));
+    const { setup, cluster, plan, isExcused } = this;
     const timed = outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup;
     const hasViolation = (): boolean => this.hasViolation();
-    const options = { ...settings, seed, isExcused, firstEffectUs, hasViolation, plannedRounds: plan.finalRound };
+    const options = { ...settings, ending: this.choices.ending, isExcused, hasViolation, plannedRounds: plan.finalRound };
     this.settled = this.course?.settle(isExcused) ?? settle(timed, cluster, options);
     return this.settled.unanswered.length === 0;
   }
@@ -272,7 +274,7 @@ export class Simulation {
     this.cluster.heal();
   }
 
-  private play(script: Script, { listens = () => true, instruments }: Partial<Direction>): Settlement | undefined {
+  private play(script: Script, { listens = () => true, instruments }: Partial<Direction>): Settled | undefined {
     const { setup, cluster, plan, rollouts } = this;
     const heal = (): void => this.endFaults();
     const isPaced = rollouts !== undefined && plan.operations.length + plan.faults.length > 0;

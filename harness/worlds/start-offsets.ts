@@ -1,6 +1,5 @@
 /** When each Node.js server starts. Real servers hardly ever start in the same millisecond, and libraries rank them by that time. */
 
-import { latestFormat, legacyOf } from "../compat/formats.ts";
 import { below, finish, hashText, mix } from "../sim/core/chance.ts";
 import type { Plan } from "./scenario.ts";
 import type { Setup } from "./world.ts";
@@ -13,7 +12,7 @@ const maxGapMs = 3;
  * with a script, which orders the steps of the servers itself.
  */
 export function startOffsetsOf(
-  { scenario, protocol, workload, format = latestFormat }: Pick<Setup, "scenario" | "protocol" | "workload" | "format">,
+  { scenario, protocol, workload }: Pick<Setup, "scenario" | "protocol" | "workload">,
   { startOffsetsUs, bootSeed }: Pick<Plan, "startOffsetsUs" | "bootSeed">,
   seed: number,
 ): Plan["startOffsetsUs"] {
@@ -21,7 +20,7 @@ export function startOffsetsOf(
   // Shrinking may have removed servers.
   if (startOffsetsUs !== undefined && servers.length > 0)
     return Object.fromEntries(Object.entries(startOffsetsUs).filter(([node]) => servers.some(({ id }) => id === node)));
-  if (servers.length < 2 || workload.script !== undefined || legacyOf(format).simultaneousStarts) return undefined;
+  if (servers.length < 2 || workload.script !== undefined) return undefined;
   const lotOf = (node: string): number => finish(mix(hashText(`${node} starts`), bootSeed ?? seed));
   const order = servers.map(({ id }) => id).sort((a, b) => lotOf(a) - lotOf(b));
   const offsets = new Map<string, number>();

@@ -1,8 +1,6 @@
 /** The `World` interface: runs a plan and returns a recording. Its `policy` names the kind of its systems. */
 
 import type { Recording, WorldKind } from "../check/checkers/recording.ts";
-import type { Legacy } from "../compat/formats.ts";
-import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { ContainerTraits, Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, NodeId, Protocol, Tolerance } from "../protocol.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
@@ -11,7 +9,7 @@ import type { StaleWrites } from "../sim/tasks/stale-writes.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { type Policy, policies } from "./policy.ts";
 import type { PurposeOptions } from "./purpose.ts";
-import type { Findings, Format, OldVersion, Plan, Scenario } from "./scenario.ts";
+import type { Findings, OldVersion, Plan, Scenario } from "./scenario.ts";
 import type { ServerOptions, ServerSetup, ServerSystem, ServerWorld } from "./servers/world.ts";
 
 /** See `OldVersion`. */
@@ -21,7 +19,6 @@ export type VersionComparison = Partial<
 
 /** What a scenario adds to the comparison of two versions. */
 export interface VersionContext {
-  readonly legacy: Legacy;
   /** Whether it gives them different options or variables. */
   readonly hasOtherEnv: boolean;
 }
@@ -45,8 +42,6 @@ export interface World extends ServerWorld {
   readonly policy: Policy;
   /** A simulated monitor can scrape its nodes, as `observe` requires. */
   readonly supportsMonitor?: true;
-  /** The `format` in which its counterexamples are written; default 1. */
-  readonly format?: Format;
   /** The time to settle, unless a scenario states one. */
   readonly settleUs?: number;
   /**
@@ -78,7 +73,6 @@ export const appCapabilities = {
   runs: "app",
   nodeKind: "machines",
   policy: policies.app,
-  format: latestFormat,
 } as const satisfies Partial<World>;
 
 /** A system under test. Without a world of its own, it is a protocol in the simulator. */
@@ -109,8 +103,6 @@ export function programsIn(
 /** A scenario with everything that it names looked up. */
 export interface Setup extends ServerSetup {
   readonly scenario: Scenario;
-  /** See `formatOf`. */
-  readonly format?: Format;
   /** The system under test, of any kind. */
   readonly protocol: System;
   /** The system that `scenario.old` names. */
@@ -189,13 +181,9 @@ export function toleranceOf(
 }
 
 /** Whether `bit-rot` changes the bytes of the system's own files. Otherwise it makes a whole record or file unreadable. */
-export function hasDamagedFiles(
-  { world }: System,
-  { toleratesDamage }: Pick<Scenario, "toleratesDamage">,
-  format: number = latestFormat,
-): boolean {
+export function hasDamagedFiles({ world }: System, { toleratesDamage }: Pick<Scenario, "toleratesDamage">): boolean {
   const isSimulatedApp = world?.runs === "app" && world.isLive !== true;
-  return isSimulatedApp && (world.hasCompleteServers ?? toleratesDamage) === true && !legacyOf(format).unreadableRot;
+  return isSimulatedApp && (world.hasCompleteServers ?? toleratesDamage) === true;
 }
 
 /** By role: how many servers may stay away for good. `counts`: the members of each role. `supports: [failover]` claims a minority. */

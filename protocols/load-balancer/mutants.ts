@@ -183,7 +183,6 @@ export const mutants: readonly Mutant[] = [
       ArticleBalancer,
       "Counts the requests that it sends but not the answers, and has no health checks. So it chooses the worker that got the fewest requests in total, not the one with the fewest open ones (folklore: simplified balancers in introductory articles).",
     ),
-    aliases: ["seed-article"],
   },
   {
     ...mutant(
@@ -192,7 +191,6 @@ export const mutants: readonly Mutant[] = [
       "A hash ring that is built once, without health checks, so the keys of a dead node still go there (folklore: simplified hash rings in introductory articles).",
       "hash",
     ),
-    aliases: ["seed-article-2"],
   },
   {
     ...mutant(
@@ -200,7 +198,6 @@ export const mutants: readonly Mutant[] = [
       ArticleTable,
       "The worker assigned to a caller is recorded and never changed, so a caller stays with a dead server for ever (folklore: simplified balancers in introductory articles).",
     ),
-    aliases: ["seed-article-3"],
   },
   mutant(
     "counts-down-twice",

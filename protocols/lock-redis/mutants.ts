@@ -270,7 +270,6 @@ export const mutants: readonly Mutant[] = [
       { redis: ArticleRedis, client: ArticleClient },
       "SETNX and EXPIRE run in one transaction, so a client that fails to get the lock extends the lease of its holder. DEL releases without checking the owner, so a client whose lease is over releases the lock of the next one (folklore: simplified Redis locks in introductory articles).",
     ),
-    aliases: ["seed-article"],
   },
   mutant(
     "release-without-owner-check",

@@ -137,7 +137,6 @@ export const mutants: readonly Mutant[] = [
       { server: ArticleServer },
       "Each client has a permanent number, and the smallest waiting number is always served first, however often it had its turn. A client that fails while it holds the lock blocks all others (folklore: the ticket lock as described in introductory articles).",
     ),
-    aliases: ["seed-article"],
   },
   mutant(
     "hands-out-before-it-syncs",

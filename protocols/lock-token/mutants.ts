@@ -109,7 +109,6 @@ export const mutants: readonly Mutant[] = [
       { server: ArticleServer },
       "A token never expires, and every new coordinator has its own. A token that is lost with its holder blocks all clients, and after an election there are two (folklore: the token lock as described in introductory articles).",
     ),
-    aliases: ["seed-article"],
   },
   mutant(
     "hands-out-at-once",

@@ -142,6 +142,7 @@ describe.each(differences.map((difference) => [difference.mutant, difference] as
 });
 
 it("every mutant has a test, here or in articles.test.ts", () => {
-  const names = mutants.filter(({ aliases }) => aliases === undefined).map(({ name }) => name);
+  const ofArticles = ["no-proposal-numbers", "one-acceptance-decides", "never-decides"];
+  const names = mutants.map(({ name }) => name).filter((name) => !ofArticles.includes(name));
   expect(differences.map(({ mutant }) => mutant)).toEqual(names);
 });

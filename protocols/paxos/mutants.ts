@@ -206,7 +206,6 @@ export const mutants: readonly Mutant[] = [
       { ...article, proposer: OverwritesProposals },
       "A proposal replaces the values at all nodes, and the value that more than half of them hold at the moment counts as decided. Without numbers and promises, a second proposer overwrites a decided value (folklore: simplified Paxos classes in introductory articles).",
     ),
-    aliases: ["seed-article"],
   },
   {
     ...mutant(
@@ -215,7 +214,6 @@ export const mutants: readonly Mutant[] = [
       { ...article, proposer: LearnsFromOne },
       "One acceptance is enough to decide, so each proposer decides its own value (folklore: simplified Paxos classes in introductory articles).",
     ),
-    aliases: ["seed-article-2"],
   },
   {
     ...mutant(
@@ -224,6 +222,5 @@ export const mutants: readonly Mutant[] = [
       { ...article, proposer: NeverDecides },
       "Searches for a proposal's number in a list of pairs, where it is never found, so nothing is ever decided (folklore: simplified Paxos classes in introductory articles).",
     ),
-    aliases: ["seed-article-3"],
   },
 ];

@@ -20,8 +20,8 @@ workload: { key-value: { operations: 40, within: 4s, keys: 2 } }
 network: { latency: 1ms..15ms, duplicate: 3% }
 faults:
   - { partition: left-leader, at: 1s..2s, for: 1s }
-  - { crash: n3, between: persists, every: 500ms..1s, back-after: 5ms..300ms }
-  - { crash: right-leader, every: 1s..2s, back-after: 50ms..500ms }
+  - { crash: n3, between: persists, every: 500ms..1s, for: 5ms..300ms }
+  - { crash: right-leader, every: 1s..2s, for: 50ms..500ms }
 settle: 4s
 check: [linearizable, invariants]
 reach: [second leader elected, snapshot taken, request redirected]

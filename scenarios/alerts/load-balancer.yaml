@@ -17,8 +17,8 @@ observe:
             expr: sum(rate(balancer_requests_total{outcome="refused"}[5s])) / sum(rate(balancer_requests_total[5s])) > 0.1
             for: 10s
 faults:
-  - { crash: worker, at: 5s..10s, back-after: 1s..20s }
-  - { crash: [worker1, worker2, worker3], at: 35s..40s, back-after: 1s..30s }
+  - { crash: worker, at: 5s..10s, for: 1s..20s }
+  - { crash: [worker1, worker2, worker3], at: 35s..40s, for: 1s..30s }
 runs: 10
 cases:
   on-requests:

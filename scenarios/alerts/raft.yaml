@@ -20,5 +20,5 @@ alerts:
 check: [invariants]
 runs: 10
 cases:
-  majority: { faults: [{ crash: majority, at: 10s..20s, back-after: 1s..25s }] }
-  minority: { faults: [{ crash: minority, at: 10s..20s, back-after: 1s..25s }] }
+  majority: { faults: [{ crash: majority, at: 10s..20s, for: 1s..25s }] }
+  minority: { faults: [{ crash: minority, at: 10s..20s, for: 1s..25s }] }

@@ -12,8 +12,8 @@ workload:
   topic: { operations: 80, within: 6s, mix: { send: 1 } }
 network: lan
 faults:
-  - { name: leader-dies, crash: leader, every: 1s..2s, back-after: 200ms..1s }
-  - { name: follower-dies, crash: broker, every: 1s..3s, back-after: 200ms..1s }
+  - { name: leader-dies, crash: leader, every: 1s..2s, for: 200ms..1s }
+  - { name: follower-dies, crash: broker, every: 1s..3s, for: 200ms..1s }
 settle: 6s
 check: [acknowledged records are kept]
 runs: 100

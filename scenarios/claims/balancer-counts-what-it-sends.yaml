@@ -18,4 +18,4 @@ check: [invariants]
 runs: 50
 cases:
   gives-back: { expect: valid }
-  never-counts-down: { aliases: [as-in-the-article], mutant: seed-article, expect: { violation: any, within: 50 runs } }
+  never-counts-down: { aliases: [as-in-the-article], mutant: never-counts-down, expect: { violation: any, within: 50 runs } }

@@ -12,7 +12,7 @@ workload:
   requests: { operations: 80, within: 5s, cost: 5ms..20ms, keys: 10 }
 network: lan
 faults:
-  - { crash: worker, every: 500ms..1500ms, back-after: 500ms..1s }
+  - { crash: worker, every: 500ms..1500ms, for: 500ms..1s }
 settle: 6s
 check: [invariants]
 runs: 50

@@ -15,7 +15,7 @@ faults:
   - name: dead-coordinator
     crash: coordinator
     before: { send: commit, nth: 2 }  # one participant has received the commit, and one or two have not
-    back-after: 4s
+    for: 4s
 settle: 8s
 check: [linearizable, invariants]
 runs: 50

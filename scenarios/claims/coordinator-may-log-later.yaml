@@ -17,6 +17,6 @@ cases:
   no-crash: { expect: valid, runs: 100 }
   crash-in-between:
     faults:
-      - { crash: coordinator, between: sends, every: 500ms..1500ms, back-after: 100ms..1s }
+      - { crash: coordinator, between: sends, every: 500ms..1500ms, for: 100ms..1s }
     expect: { violation: atomicity, within: 200 runs }
     runs: 200

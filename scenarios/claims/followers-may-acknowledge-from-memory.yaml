@@ -18,7 +18,7 @@ cases:
   nobody-crashes: { expect: valid, runs: 100 }
   crashes:
     faults:
-      - { crash: any, every: 300ms..1s, back-after: 5ms..300ms }
+      - { crash: any, every: 300ms..1s, for: 5ms..300ms }
       - { partition: any, every: 1s..2s, for: 200ms..600ms }
     expect: { violation: any, within: 500 runs }
     runs: 500

@@ -14,7 +14,7 @@ network:
   loss: 1%
 faults:
   - { hold: any, clients: keep, every: 300ms..1s, for: 50ms..300ms }
-  - { crash: any, between: sends, every: 200ms..600ms, back-after: 20ms..300ms }
+  - { crash: any, between: sends, every: 200ms..600ms, for: 20ms..300ms }
   - { loss: all, clients: keep, at: 0s..1s, share: 10%..40% }
 settle: 4s
 check: [linearizable, invariants]

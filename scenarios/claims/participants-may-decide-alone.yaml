@@ -11,7 +11,7 @@ workload:
   bank: { accounts: 6, transfers: 30, reads: 10, within: 8s }
 network: lan
 faults:
-  - { crash: coordinator, between: sends, every: 500ms..1500ms, back-after: 500ms..2s }
+  - { crash: coordinator, between: sends, every: 500ms..1500ms, for: 500ms..2s }
   - { partition: participant, every: 1s..2s, for: 300ms..1500ms }
 settle: 4s
 check: [linearizable, invariants]

@@ -12,7 +12,7 @@ network:
   latency: { heavy-tail: { min: 1ms, median: 6ms, max: 300ms } }
   loss: 1%
 faults:
-  - { crash: any, every: 1s..3s, back-after: 100ms..1s }
+  - { crash: any, every: 1s..3s, for: 100ms..1s }
   - { name: cut, partition: random-halves, every: 2s..4s, for: 300ms..1s }
   - { pause: any, every: 2s..4s, for: 200ms..1s }
 settle: 4s

@@ -20,6 +20,6 @@ cases:
   nobody-restarts: { faults: [], expect: valid, runs: 100 }
   restarts:
     faults:
-      - { crash: any, between: sends, every: 200ms..600ms, back-after: 5ms..60ms }
+      - { crash: any, between: sends, every: 200ms..600ms, for: 5ms..60ms }
     expect: { violation: election safety, within: 500 runs }
     runs: 500

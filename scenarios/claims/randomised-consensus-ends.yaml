@@ -11,7 +11,7 @@ workload:
 network: lan
 faults:
   - { name: late, slow-link: n1, direction: out, clients: keep, at: 0s, extra: 100ms..200ms }
-  - { name: stopped, crash: [n4, n5], at: 0s, back-after: 60s }
+  - { name: stopped, crash: [n4, n5], at: 0s, for: 60s }
 settle: 3s
 check: [linearizable, invariants]
 reach: [coin flipped]

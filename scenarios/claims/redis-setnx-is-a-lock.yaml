@@ -4,7 +4,7 @@ claim:
   source: folklore
   because: a failed attempt renews the expiry, and a release deletes the key whoever owns it
 protocol: lock-redis
-mutant: seed-article
+mutant: setnx-expire-del
 nodes: { redis: 1, resource: 1 }
 clients: 3
 workload:

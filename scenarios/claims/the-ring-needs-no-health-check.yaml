@@ -12,10 +12,10 @@ workload:
   requests: { operations: 40, within: 5s, cost: 5ms..60ms }
 network: lan
 faults:
-  - { crash: worker, at: 500ms..1500ms, back-after: 2s..3s }
+  - { crash: worker, at: 500ms..1500ms, for: 2s..3s }
 settle: 6s
 check: [invariants]
 runs: 50
 cases:
   checks-health: { expect: valid }
-  ring-ignores-deaths: { aliases: [as-in-the-article], mutant: seed-article-2, expect: { violation: no request to the dead, within: 50 runs } }
+  ring-ignores-deaths: { aliases: [as-in-the-article], mutant: ring-ignores-deaths, expect: { violation: no request to the dead, within: 50 runs } }

@@ -13,8 +13,8 @@ network:
   loss: 1%
   duplicate: 2%
 faults:
-  - { crash: participant, between: persists, every: 500ms..1500ms, back-after: 5ms..300ms }
-  - { crash: coordinator, between: sends, every: 1s..3s, back-after: 5ms..600ms }
+  - { crash: participant, between: persists, every: 500ms..1500ms, for: 5ms..300ms }
+  - { crash: coordinator, between: sends, every: 1s..3s, for: 5ms..600ms }
   - { partition: participant, every: 2s..4s, for: 100ms..800ms }
 settle: 4s
 check: [linearizable, invariants]

@@ -6,7 +6,7 @@ workload:
   files: { operations: 200, within: 12s, files: 1, mix: { read: 9, write: 1 } }
 network: lan
 faults:
-  - { name: master-down, crash: master, every: 1500ms..3s, back-after: 300ms..1s }
+  - { name: master-down, crash: master, every: 1500ms..3s, for: 300ms..1s }
 settle: 6s
 check: [linearizable, invariants]
 runs: 100

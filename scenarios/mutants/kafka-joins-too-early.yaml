@@ -8,7 +8,7 @@ workload:
 network: lan
 faults:
   - { name: behind, partition: broker3, when: { fact: committed, nth: 20, by: broker1 }, for: 500ms }
-  - { name: dies-knowing, crash: broker1, after: { fact: committed, nth: 21, by: broker1 }, back-after: 3s }
+  - { name: dies-knowing, crash: broker1, after: { fact: committed, nth: 21, by: broker1 }, for: 3s }
   - { name: slow, hold: broker4 -> broker2, at: 0s, for: 5s }
 settle: 6s
 check: [invariants]

@@ -5,8 +5,8 @@ clients: 2
 workload:
   lock: { operations: 4, within: 2s, lease: 500ms, hold: 200ms }
 faults:
-  - { crash: server3, at: 1ms, back-after: 3s }
-  - { crash: holder, when: { fact: acquired }, back-after: 100ms }
+  - { crash: server3, at: 1ms, for: 3s }
+  - { crash: holder, when: { fact: acquired }, for: 100ms }
   - { operate: leader, order: transfer-leadership, when: { fact: acquired } }
 settle: 6s
 check: [invariants]

@@ -9,7 +9,7 @@ network:
   latency: { heavy-tail: { min: 1ms, median: 6ms, max: 400ms } }
   loss: 1%
 faults:
-  - { name: leader-down, crash: leader, every: 1s..3s, back-after: 300ms..1s }
+  - { name: leader-down, crash: leader, every: 1s..3s, for: 300ms..1s }
   - { name: late-leader, hold: leader, direction: out, every: 2s..4s, for: 400ms..900ms }
 settle: 6s
 check: [linearizable, invariants]

@@ -9,7 +9,7 @@ workload:
 network: lan
 faults:
   - { clock-offset: redis2, by: 1s..5s }
-  - { crash: redis1, when: { fact: acquired, nth: 1..5 }, back-after: 400ms..600ms }
+  - { crash: redis1, when: { fact: acquired, nth: 1..5 }, for: 400ms..600ms }
 settle: 8s
 check: [invariants]
 expect: { violation: mutual-exclusion, within: 100 runs }

@@ -10,7 +10,7 @@ network: lan
 faults:
   - { name: apart, partition: "server1 -> server2", at: 0s, for: 10s }
   - { name: apart-too, partition: "server2 -> server1", at: 0s, for: 10s }
-  - { name: blink, crash: server3, every: 300ms..900ms, back-after: 5ms..20ms }
+  - { name: blink, crash: server3, every: 300ms..900ms, for: 5ms..20ms }
   - { name: late-news, hold: "server3 -> server1", every: 400ms..900ms, for: 300ms..700ms }
 settle: 10s
 check: [invariants]

@@ -9,7 +9,7 @@ strategy: random # the faults below are exact
 network: lan
 faults:
   - { partition: [[n1], [n3]], every: 500ms..1s, for: 600ms..1500ms } # n2 keeps its links to both
-  - { name: restart, crash: n2, every: 100ms..300ms, back-after: 5ms..20ms }
+  - { name: restart, crash: n2, every: 100ms..300ms, for: 5ms..20ms }
 settle: 4s
 check: [linearizable, invariants]
 runs: 500

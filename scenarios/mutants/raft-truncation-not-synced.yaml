@@ -8,7 +8,7 @@ workload:
 network: lan
 faults:
   - { partition: leader, with: one client, every: 600ms..1s, for: 500ms..900ms }
-  - { name: while-replacing, crash: any, cut: { handler: message AppendEntries, after: 5 }, every: 50ms..200ms, back-after: 5ms..50ms }
+  - { name: while-replacing, crash: any, cut: { handler: message AppendEntries, after: 5 }, every: 50ms..200ms, for: 5ms..50ms }
 settle: 3s
 check: [linearizable, invariants]
 expect: { violation: log matching, within: 2000 runs }

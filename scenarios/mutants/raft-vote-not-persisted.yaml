@@ -10,7 +10,7 @@ network:                              # so slow that two servers often run for e
   latency: { heavy-tail: { min: 5ms, median: 40ms, max: 1s } }
   duplicate: 5%
 faults:
-  - { name: just-voted, crash: any, between: sends, every: 200ms..600ms, back-after: 5ms..60ms }
+  - { name: just-voted, crash: any, between: sends, every: 200ms..600ms, for: 5ms..60ms }
 settle: 10s                           # on this network an election can take several seconds
 check: [linearizable, invariants]
 expect: { violation: election safety, within: 500 runs }

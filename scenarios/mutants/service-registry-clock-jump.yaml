@@ -7,7 +7,7 @@ workload:
   requests: { operations: 80, within: 10s, cost: 5ms..50ms }
 network: lan
 faults:
-  - { crash: instance, every: 1s..3s, back-after: 3s..4s }
+  - { crash: instance, every: 1s..3s, for: 3s..4s }
   - { clock-jump: registry, by: -3s..-2s, at: 5s..8s }
 settle: 5s
 check: [invariants]

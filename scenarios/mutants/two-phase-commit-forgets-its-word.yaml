@@ -8,7 +8,7 @@ workload:
 network: lan
 faults:
   - { name: late-question, hold: coordinator -> participant2, at: 0s, for: 2s }
-  - { name: gave-its-word, crash: participant2, after: { send: abort, nth: 1, by: participant2 }, back-after: 50ms }
+  - { name: gave-its-word, crash: participant2, after: { send: abort, nth: 1, by: participant2 }, for: 50ms }
 settle: 4s
 check: [linearizable, invariants]
 runs: 50

@@ -9,8 +9,8 @@ kubernetes: { chart: ./chart, install: docker pull redis:7 }
 connect: redis+sentinel://store/main
 workload: { set-full: { operations: 20, within: 5s } }
 faults:
-  - { recreate: store-0, at: 1s, back-after: 8s }
-  - { power-cut: all, at: 22s, back-after: 1s }
+  - { recreate: store-0, at: 1s, for: 8s }
+  - { power-cut: all, at: 22s, for: 1s }
 runs: 1
 cases:
   default:

@@ -65,7 +65,7 @@ function catalogueOf({ complains, forgetsSync, drops, throwsAt, lies, fact = "st
 const text = `protocol: tiny
 nodes: 1
 workload: { register: { operations: 10, within: 1s, mix: { read: 1, write: 1 } } }
-faults: [{ crash: n1, every: 100ms..300ms, back-after: 5ms }]
+faults: [{ crash: n1, every: 100ms..300ms, for: 5ms }]
 strategy: random
 runs: 12`;
 

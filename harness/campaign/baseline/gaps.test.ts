@@ -77,7 +77,7 @@ it("does not blame a fault whose turn only comes after the known violation", asy
     });
     const { scenario, catalogue } = tiny(
       { roles: [{ name: "server", default: 2, min: 2 }], create },
-      `invariants: [{ at-most-one: leader, per: term }]\nfaults: [{ crash: n1, ${crashAt}, back-after: 1ms }]\nruns: 2`,
+      `invariants: [{ at-most-one: leader, per: term }]\nfaults: [{ crash: n1, ${crashAt}, for: 1ms }]\nruns: 2`,
     );
     const campaign = runInProcess(scenario, catalogue, {});
     return examineCampaign(runnerOn(new ThisThread(catalogue), catalogue), campaign, entries, entries.length === 0);

@@ -57,7 +57,7 @@ describe("a Go server", { timeout: 300_000 }, () => {
   write("go.mod", "module example.com/store", "go 1.21");
   write("main.go", source);
   write("store.app.ts", app());
-  const cut = "faults: [{ power-cut: store, at: 700ms, back-after: 10ms }]";
+  const cut = "faults: [{ power-cut: store, at: 700ms, for: 10ms }]";
   const scenario = (name: string, ...lines: string[]): string =>
     write(
       `${name}.yaml`,

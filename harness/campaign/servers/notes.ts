@@ -7,7 +7,6 @@ import { listedLines } from "../../run/servers/metrics/delay-sites.ts";
 import { countOf } from "../../text/count.ts";
 import { definedFields, unlessEmpty } from "../../text/fields.ts";
 import { warning } from "../../text/notes.ts";
-import type { Scenario } from "../../worlds/scenario.ts";
 import type { KindNotes, Outcome } from "../campaign.ts";
 import { assertionNotes } from "./assertion-notes.ts";
 import { clientNotes, guaranteeOf } from "./client-notes.ts";
@@ -23,7 +22,7 @@ export function serverNotes(prepared: Prepared, outcome: Outcome, isPass: boolea
   const { search } = metrics;
   const hasPassedRuns = isPass && outcome.valid > 0;
   const isOfService = scenario.services !== undefined;
-  const delays = delayNotes(scenario, outcome);
+  const delays = delayNotes(prepared, outcome);
   const statistics = [...(isPass && search ? searchStatistics(search, isOfService) : []), ...delays.statistics];
   // Linux servers have so many that they would bury the result.
   const areApart = metrics.facts !== undefined;
@@ -52,11 +51,11 @@ const goroutineAdvice =
 
 /** Only for a pass of a scenario that asks for delays, since the figure says how much that pass means. */
 function delayNotes(
-  scenario: Scenario,
+  { scenario, world }: Prepared,
   { valid, invalid, metrics: { delaySites } }: Outcome,
 ): { readonly warnings: string[]; readonly statistics: string[] } {
-  const hasThreads = scenario.faults.some(({ fault }) => fault === "delay-thread");
-  const hasDelays = hasThreads || scenario.faults.some(({ fault }) => fault === "delay-goroutine");
+  const hasThreads = (world.executableRoles ?? []).length > 0;
+  const hasDelays = scenario.faults.some(({ fault }) => fault === "delay-thread");
   if (delaySites === undefined || valid === 0 || invalid > 0 || !hasDelays) return { warnings: [], statistics: [] };
   const { ran, delayed, listed = [] } = delaySites;
   const missed = listedLines(scenario).filter((entry) => !listed.includes(entry));

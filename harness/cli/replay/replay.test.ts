@@ -47,7 +47,7 @@ describe("the replay of a failing seed", () => {
   it("prints a command that shrinks the seed, after which every reporter has the same steps, with the end of the fault", async () => {
     const command = /^shrink +npx seedquake (.*)$/m.exec(replay.out)![1]!.split(" ");
     const { out } = await type(folder, ...command, "--workers", "1");
-    expect(out).toMatch(/60 operations -> 2,/);
+    expect(out).toMatch(/60 operations -> 1,/);
     const steps = (text: string): string[] => text.replaceAll("&quot;", '"').match(/\d+\.\d{3} ms {2}\S* +\S+ \S+/g) ?? [];
     expect(steps(out).join("\n")).toMatch(/fault +cut begins:\n.*fault +cut ends\n.*c\d +read/s);
     for (const file of ["stale-1/story.txt", "junit.xml", "summary.md"])

@@ -29,7 +29,7 @@ const code = `export const protocol = {
 };`;
 const scenario = `protocol: ./tickets.ts
 workload: { unique-ids: { operations: 6, within: 1s } }
-faults: [{ crash: any, every: 200ms..400ms, back-after: 5ms }]
+faults: [{ crash: any, every: 200ms..400ms, for: 5ms }]
 invariants: [{ at-most-one: given, per: number, once: true }]
 strategy: random
 runs: 5

@@ -21,7 +21,7 @@ nodes: 3
 clients: 1
 workload: { register: { operations: 1, within: 20ms, mix: { write: 1 } } }
 network: { latency: 1ms..10ms }
-faults: [{ crash: any, every: 10ms..20ms, back-after: 5ms }]
+faults: [{ crash: any, every: 10ms..20ms, for: 5ms }]
 settle: 2s
 check: [linearizable, invariants]
 ${more}`;

@@ -165,10 +165,7 @@ function namesOf(text: string): readonly StrategyName[] {
 /** The mutants that were named, or all. */
 function chosen(jobs: readonly MutantJob[], names: readonly string[] | undefined): readonly MutantJob[] {
   if (names === undefined) return jobs;
-  const called = ({ protocol, mutant: { name, id = "", aliases = [] } }: MutantJob): string[] => [
-    id,
-    ...[name, ...aliases].flatMap((one) => [one, `${protocol}/${one}`]),
-  ];
+  const called = ({ protocol, mutant: { name, id = "" } }: MutantJob): string[] => [id, name, `${protocol}/${name}`];
   for (const name of names) {
     if (jobs.some((job) => called(job).includes(name))) continue;
     const meant = closest(

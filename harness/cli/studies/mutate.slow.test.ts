@@ -13,7 +13,7 @@ const scenario = (more = ""): string => `protocol: abd-register
 nodes: 3
 clients: 2
 workload: { register: { operations: 16, within: 1s, mix: { read: 1, write: 1 } } }
-faults: [{ crash: any, between: persists, every: 100ms..200ms, back-after: 5ms..20ms }]
+faults: [{ crash: any, between: persists, every: 100ms..200ms, for: 5ms..20ms }]
 check: [linearizable, invariants]
 runs: 3
 ${more}`;

@@ -27,7 +27,7 @@ runs: 20
 cases:
   bare: { expect: { violation: no-lost-write } }
   fenced: { options: { fencing: true }, expect: valid }
-  article: { mutant: seed-article, check: [mutual-exclusion], expect: { violation: mutual-exclusion } }
+  article: { mutant: setnx-expire-del, check: [mutual-exclusion], expect: { violation: mutual-exclusion } }
 `,
   );
 });

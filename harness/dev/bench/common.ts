@@ -18,7 +18,7 @@ workload:
 network: lan
 faults:
   - { partition: leader, at: 1s..3s, for: 1s..2s }
-  - { crash: any, every: 3s..5s, back-after: 200ms..1s }
+  - { crash: any, every: 3s..5s, for: 200ms..1s }
 settle: 3s
 check: [linearizable, invariants]
 `;

@@ -1,9 +1,7 @@
-/** Generates the manual's tables of clients, compose keys, Kubernetes fields, formats and the rules of a baseline from the declarations that the program uses. */
+/** Generates the manual's tables of clients, compose keys, Kubernetes fields and the rules of a baseline from the declarations that the program uses. */
 
-import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { baselineRules } from "../../campaign/baseline/rules.ts";
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { BuiltInClient, Target } from "../../hosts/clients/client.ts";
 import { builtInClients } from "../../hosts/clients/index.ts";
 import { kindRemedies } from "../../hosts/containers/kubernetes/manifests/objects.ts";
@@ -93,23 +91,6 @@ export function kubernetesTables(): string {
     keysTable(schemas, harmlessFields),
     remediesTable([...kindRemedies, ...fieldRemedies]),
   ].join("\n");
-}
-
-/** Lists how each earlier format differs from the next. The text of each item is the comment on its switch. @throws Error if a switch has none */
-export function formatsTable(): string {
-  const source = readFileSync(new URL("../../compat/formats.ts", import.meta.url), "utf8");
-  const documented = source.matchAll(/\/\*\*((?:(?!\*\/).)*)\*\/\s*(\w+): \d+,/gs);
-  const comments = new Map([...documented].map(([, text, name]) => [name, text!.replace(/\s*\n\s*\*?\s*/g, " ").trim()]));
-  const undocumented = Object.keys(legacyOf(1)).find((name) => !comments.has(name));
-  if (undocumented !== undefined) throw new Error(`compat/formats.ts: expected a comment on ${undocumented}, found none`);
-  const sections = [`New counterexamples of apps and programs have \`format: ${latestFormat}\`.\n`];
-  for (let format = latestFormat - 1; format >= 1; format--) {
-    const next: Readonly<Record<string, boolean>> = legacyOf(format + 1);
-    const ending = Object.entries(legacyOf(format)).filter(([name, isSet]) => isSet && !next[name]);
-    const items = ending.map(([name]) => `- ${comments.get(name)}\n`);
-    sections.push(`## Format ${format}${format > 1 ? " and earlier" : ""}\n\n${items.join("")}`);
-  }
-  return sections.join("\n");
 }
 
 /** An overview, and then each rule in full. */

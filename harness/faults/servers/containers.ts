@@ -31,8 +31,8 @@ export function checkFitting(value: Target, cluster: Cluster, whyUnfit: WhyUnfit
 }
 
 /** Whether a plan leaves the grace period to each server, unless its item states one. */
-export function hasOwnGrace({ containers, hasFixedGrace }: Cluster): boolean {
-  return (containers?.size ?? 0) > 0 && hasFixedGrace !== true;
+export function hasOwnGrace({ containers }: Cluster): boolean {
+  return (containers?.size ?? 0) > 0;
 }
 
 /** The parameter of `recreate` for the containers that Compose stops when it recreates these. Empty if there are none. */

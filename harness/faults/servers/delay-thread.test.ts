@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { SitePass } from "../../sim/servers/delays.ts";
 import type { Cluster, Params } from "../fault.ts";
 import { FakeWorld } from "../testing/fake-world.ts";
-import { delayGoroutine, delayThread, isChosen, pickRange } from "./delay-thread.ts";
+import { delayThread, isChosen, pickRange } from "./delay-thread.ts";
 
 const cluster: Cluster = {
   servers: ["n1", "n2"].map((id) => ({ id, role: "server" })),
@@ -13,14 +13,14 @@ const cluster: Cluster = {
 };
 
 function paramsOf(options: object): Params {
-  const item = delayGoroutine.schema.parse({ "delay-goroutine": "n1", ...options });
-  expect(delayGoroutine.check(item, cluster)).toEqual([]);
-  return fc.sample(delayGoroutine.draw(item, cluster), { numRuns: 1, seed: 1 })[0]!;
+  const item = delayThread.schema.parse({ "delay-thread": "n1", ...options });
+  expect(delayThread.check(item, cluster)).toEqual([]);
+  return fc.sample(delayThread.draw(item, cluster), { numRuns: 1, seed: 1 })[0]!;
 }
 
 function begin(options: object) {
   const world = new FakeWorld(cluster);
-  const end = delayGoroutine.begin(world, "a", paramsOf(options), 10_000_000);
+  const end = delayThread.begin(world, "a", paramsOf(options), 10_000_000);
   return { world, end, rule: world.delayRules.get("n1")! };
 }
 
@@ -111,11 +111,11 @@ describe("the choice of lines", () => {
 });
 
 test("shrinking replaces the choice by lines, and can reach each single line", () => {
-  const pinned = delayGoroutine.pinLines!(paramsOf({ count: 8, pick: 5, extra: "1ms" }), ["a.go:1", "b.go:2", "c.go:3"]);
+  const pinned = delayThread.pinLines!(paramsOf({ count: 8, pick: 5, extra: "1ms" }), ["a.go:1", "b.go:2", "c.go:3"]);
   expect(pinned).not.toHaveProperty("pick");
   const reachable = (params: Params): Params[] => [
     params,
-    ...delayGoroutine.simpler(params, cluster).flatMap((one) => reachable(one.params)),
+    ...delayThread.simpler(params, cluster).flatMap((one) => reachable(one.params)),
   ];
   const lists = reachable(pinned).map((params) => String(Object(params).lines));
   expect(lists).toEqual(expect.arrayContaining(["a.go:1", "b.go:2", "c.go:3"]));

@@ -1,4 +1,4 @@
-/** delay-thread and delay-goroutine: threads or goroutines wait at a few points, as if they had lost the processor there. */
+/** delay-thread: threads or goroutines wait at a few points, as if they had lost the processor there. */
 
 import * as fc from "fast-check";
 import { z } from "zod";
@@ -8,11 +8,9 @@ import type { FaultId, FaultTarget } from "../../sim/model/fault-target.ts";
 import { callOf, type DelayRule, namesLine, namesThread, type SitePass } from "../../sim/servers/delays.ts";
 import { formatUs } from "../../text/units.ts";
 import { durations } from "../../text/units-schema.ts";
-import { aliasFault } from "../alias.ts";
 import { checkUs, generateBySize, generateUs, shrinkAmount } from "../amount.ts";
 import type { Fault, Problem } from "../fault.ts";
 import { nodeFault } from "../node-fault.ts";
-import { target, targetDoc } from "../target.ts";
 import { Spread } from "./delay-spread.ts";
 
 type Stop = "kill" | "power-cut";
@@ -287,11 +285,3 @@ export const delayThread: Fault = {
     return "threads" in rest ? { ...rest, threads } : { ...rest, lines };
   },
 };
-
-export const delayGoroutine: Fault = aliasFault(delayThread, {
-  word: "delay-goroutine",
-  doc: "In a Go program, goroutines wait at a few lines, before a lock, a channel operation, an atomic or a server's system call, while the others run on. An alias of delay-thread.",
-  effect: "a goroutine was delayed",
-  target: target.describe(`whose goroutines are delayed: ${targetDoc}`).meta({ examples: ["any", "all"] }),
-  without: ["threads", "spread"],
-}) as Fault;

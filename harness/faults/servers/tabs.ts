@@ -4,8 +4,6 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../../protocol.ts";
 import type { FaultTarget } from "../../sim/model/fault-target.ts";
-import { durations } from "../../text/units-schema.ts";
-import { checkUs } from "../amount.ts";
 import { downTimes, waitForCrash } from "../crash.ts";
 import type { Cluster, Params, Problem } from "../fault.ts";
 import { type NodeFaultKind, nodeFault, onEach } from "../node-fault.ts";
@@ -91,7 +89,6 @@ export const offline = tabFault({
 });
 
 interface CloseOptions {
-  readonly "back-after"?: string | undefined;
   readonly reopen?: boolean | undefined;
 }
 
@@ -101,19 +98,14 @@ export const close = tabFault<"close", CloseOptions, { readonly staysClosed?: tr
   effect: "a tab was closed",
   whose: "who is closed",
   forFrom: "effect",
-  lengthOption: "back-after",
   traits: { stopsNode: "repeatedly" },
   options: {
-    "back-after": durations
-      .describe("how long it stays closed; an alias of `for` (default: a random time from 5ms to 3s)")
-      .optional(),
     reopen: z
       .boolean()
       .describe("false: it stays closed, even after the heal, unless it is the last tab of its profile (default: true)")
       .optional(),
   },
-  usualForUs: (item) => downTimes(item["back-after"]),
-  check: (item) => checkUs(item["back-after"], "back-after"),
+  usualForUs: downTimes,
   draw: (item) => fc.constant(item.reopen === false ? { staysClosed: true } : {}),
   explicit: ({ staysClosed }) => (staysClosed ? { reopen: false } : {}),
   milder: ({ staysClosed }) => (staysClosed ? [{}] : []),

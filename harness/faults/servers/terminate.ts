@@ -21,7 +21,6 @@ export const grace = durations
 
 export interface StopOptions {
   readonly grace?: string | undefined;
-  readonly "back-after"?: string | undefined;
 }
 
 /** Without `graceUs`, each container has its own grace period. */
@@ -36,17 +35,13 @@ export function orderlyStop(
 ): Omit<NodeFaultKind<string, StopOptions, StopParams>, "word" | "exact" | "generateFor" | "doc" | "effect" | "whose"> {
   return {
     forFrom: "effect",
-    lengthOption: "back-after",
     // Not "once": a signal waits for the end of a handler, so no strategy may place it between two effects.
     traits: { stopsNode: "repeatedly", ...(recreates && { recreatesNode: true }) },
     options: {
       grace,
-      "back-after": durations
-        .describe("how long it is down once it has ended; an alias of `for` (default: a random time from 5ms to 3s)")
-        .optional(),
     },
-    usualForUs: (item) => downTimes(item["back-after"]),
-    check: (item) => [...checkUs(item.grace, "grace"), ...checkUs(item["back-after"], "back-after")],
+    usualForUs: downTimes,
+    check: (item) => checkUs(item.grace, "grace"),
     draw: (item, cluster) =>
       item.grace === undefined && hasOwnGrace(cluster)
         ? fc.constant({})

@@ -7,6 +7,7 @@ import { profilesOf, worldOf } from "../../scenario/catalogue.ts";
 import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
 import type { MachineContext } from "../../sim/servers/machine.ts";
 import type { CommandSettings } from "../../workloads/servers/commands.ts";
+import type { RunChoices } from "../../worlds/scenario.ts";
 import type { Setup } from "../../worlds/world.ts";
 import { clientOf } from "../clients/index.ts";
 import type { RunInfo } from "../common/define.ts";
@@ -44,6 +45,7 @@ export interface AppRunOptions {
   readonly setup: Setup;
   readonly cluster: Cluster;
   readonly seed: number;
+  readonly choices: RunChoices;
   readonly onBoot: (node: NodeId) => void;
   readonly instruments: InstrumentHooks | undefined;
 }

@@ -51,7 +51,7 @@ nodes: { api: 1 }
 clients: 2
 workload: { counter: { operations: 10, within: 1s } }
 faults:
-  - { power-cut: api, every: 200ms..500ms, back-after: 100ms..400ms }
+  - { power-cut: api, every: 200ms..500ms, for: 100ms..400ms }
 strategy: random
 `;
 
@@ -196,7 +196,7 @@ it("is read once more after the last fault, before anything is overwritten", asy
     "scenarios/memory.yaml": [
       "app: ./memory.app.js",
       "workload: { key-value: { operations: 3, within: 100ms, mix: { write: 1 } } }",
-      "faults: [{ kill: api, at: 500ms, back-after: 10ms }]",
+      "faults: [{ kill: api, at: 500ms, for: 10ms }]",
       "cases: { usual: {}, unread: { workload: { key-value: { final-reads: false } } } }",
     ].join("\n"),
   });
@@ -217,8 +217,8 @@ it("keeps the status of a Response that operate returns, if it tells of harm", a
 
 it("says in its records what reports must know, so that none has to read a text for it", async () => {
   const faults = `faults:
-  - { power-cut: api, at: 200ms, back-after: 10ms, between: handlers }
-  - { kill: api, at: 400ms, back-after: 10ms, between: handlers }
+  - { power-cut: api, at: 200ms, for: 10ms, between: handlers }
+  - { kill: api, at: 400ms, for: 10ms, between: handlers }
   - { disconnect: api, at: 500ms, heard: both }
   - { pause: api, at: 600ms, for: 3s }
 strategy: random

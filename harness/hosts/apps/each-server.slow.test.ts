@@ -46,7 +46,7 @@ for (const [name, fields] of Object.entries(clients))
   );
 
 const workload = "workload: { register: { operations: 24, within: 1s, mix: { read: 3, write: 1 } } }";
-const kill = "faults: [{ kill: api2, at: 1500ms, back-after: 10ms }]";
+const kill = "faults: [{ kill: api2, at: 1500ms, for: 10ms }]";
 let written = 0;
 
 function scenario(app: keyof typeof clients, ...lines: string[]): string {
@@ -87,22 +87,17 @@ describe("the final requests", { tags: "gate" }, () => {
 });
 
 describe("a saved plan", () => {
-  const saved = (format: number, ids: readonly number[]) => {
+  const saved = (ids: readonly number[]) => {
     const plan = ids.map((i) => ({ id: `o${i}`, at: `${100 * i}ms`, client: `c${(i % 3) + 1}`, f: "read" }));
-    return simulate(scenario("given", `format: ${format}`, "seed: 1", "heal: 2s", `plan: ${JSON.stringify(plan)}`));
+    return simulate(scenario("given", "format: 12", "seed: 1", "heal: 2s", `plan: ${JSON.stringify(plan)}`));
   };
 
   it("keeps the servers of its operations when others are removed", async () => {
     const serversOf = async (ids: readonly number[]) =>
-      (await saved(6, ids)).history.slice(0, ids.length).map(({ sentTo }) => sentTo);
+      (await saved(ids)).history.slice(0, ids.length).map(({ sentTo }) => sentTo);
     const all = await serversOf([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
     expect(new Set(all)).toEqual(new Set(["api1", "api2", "api3"]));
     expect(await serversOf([3, 4, 5, 6, 7, 8, 9, 10])).toEqual(all.slice(2));
-  });
-
-  it("asks each server only from format 6 on", async () => {
-    const asksEach = async (format: number) => (await saved(format, [1])).history.some(({ id }) => id.includes("each"));
-    expect([await asksEach(5), await asksEach(6)]).toEqual([false, true]);
   });
 });
 

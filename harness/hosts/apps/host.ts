@@ -30,8 +30,8 @@ export function hostApp(hosted: HostedApp, folder: string): System {
   const roles = new Roles(app);
   let loaded: Promise<void> | undefined;
   let run: AppRun;
-  const world = worldOf(app, roles, (setup, onBoot, instruments, cluster, seed) => {
-    run = new AppRun(app, roles, { setup, onBoot, instruments, cluster, seed });
+  const world = worldOf(app, roles, (setup, onBoot, instruments, cluster, seed, choices) => {
+    run = new AppRun(app, roles, { setup, onBoot, instruments, cluster, seed, choices });
     return run;
   });
   const system = programsIn(world, {

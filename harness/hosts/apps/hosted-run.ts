@@ -220,7 +220,7 @@ export class HostedRun {
     this.recovery!.recover(skipsWatch);
     const hasRecovered = run.cluster.stop === undefined && run.settled?.unanswered.length === 0;
     if (!hasRecovered || skipsWatch || run.isExcused || run.hasViolation()) return;
-    this.status?.checkRecovery(!isEndStillJudged(this.setup, run.cluster, this.seed));
+    this.status?.checkRecovery(!isEndStillJudged(this.setup, run.cluster, run.choices));
   }
 
   private record(run: Simulation): Recording {
@@ -294,7 +294,7 @@ export class HostedRun {
     afterRun(watchRequests(cluster));
     if (setup.workload.usesInstruments === true) this.instruments = this.createInstruments(cluster);
     const onBoot = (node: NodeId): void => void this.boots.push({ node, atUs: cluster.nowUs });
-    this.app = this.hosting?.begin(setup, onBoot, this.instruments, cluster, this.seed);
+    this.app = this.hosting?.begin(setup, onBoot, this.instruments, cluster, this.seed, run.choices);
     if (hasServers && this.app !== undefined) this.states = new StateWatch(cluster, this.app.readiness.machines);
     if (this.app !== undefined && hasServers) this.app.readiness.backoff = new StartBackoff(cluster);
     this.recovery = new RunRecovery(setup, run, this.app, this.boots);

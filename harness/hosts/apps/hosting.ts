@@ -3,6 +3,7 @@
 import type { Context, Node, NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { CreateMonitor } from "../../worlds/monitored.ts";
+import type { RunChoices } from "../../worlds/scenario.ts";
 import type { Setup } from "../../worlds/world.ts";
 import type { Mask } from "../common/env-files.ts";
 import type { ContainerRun } from "../containers/common/platform.ts";
@@ -37,6 +38,7 @@ export interface Hosting {
     instruments: AppInstruments | undefined,
     cluster: Cluster,
     seed: number,
+    choices: RunChoices,
   ) => StartedApp;
   /** The real folder of the project. */
   readonly root?: string;

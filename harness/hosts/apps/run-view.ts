@@ -2,8 +2,8 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
+import type { RunChoices } from "../../worlds/scenario.ts";
 import { startOf } from "../../worlds/servers/first-start.ts";
-import { checksHealthThroughout } from "../../worlds/servers/health-checks.ts";
 import type { Setup } from "../../worlds/world.ts";
 import type { RunView } from "../containers/common/platform.ts";
 import { activity } from "../machine/activity.ts";
@@ -20,16 +20,23 @@ function testsDisks({ scenario, faults }: Setup): boolean {
   });
 }
 
+interface ViewedRun {
+  readonly setup: Setup;
+  readonly cluster: Cluster;
+  readonly seed: number;
+  readonly choices: RunChoices;
+}
+
 export function runViewOf(
   app: BundledApp,
-  { setup, cluster, seed }: { readonly setup: Setup; readonly cluster: Cluster; readonly seed: number },
+  { setup, cluster, seed, choices }: ViewedRun,
   machineOf: (node: NodeId) => Machine | undefined,
 ): RunView {
   return {
     testsDisks: testsDisks(setup),
     testsService: setup.scenario.services !== undefined,
     isFirstStart: startOf(setup, seed) === "first",
-    checksHealthThroughout: checksHealthThroughout(setup, seed),
+    checksHealthThroughout: choices.healthChecks === "throughout",
     exchangesAddresses: setup.scenario.toleratesRecreation === true && setup.keepsAddresses !== true,
     keepsAddresses: setup.keepsAddresses === true,
     stacks: app.discovery.stacks,

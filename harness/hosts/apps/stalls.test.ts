@@ -17,7 +17,7 @@ const setup = { healthy: withCounts({ [port.name]: 3 }), scenario: {}, faults } 
 const plan = { operations: [], faults: [{ fault: "kill" }, { fault: "remove" }], healAtUs: 0, bootSeed: 5 } as unknown as Plan;
 
 /** The run lacks the port whenever that is required. `lackingControl`: the number of the control run that lacks it too. */
-function confirmLack(blame: Partial<Blame>, lackingControl?: number, format = 8) {
+function confirmLack(blame: Partial<Blame>, lackingControl?: number) {
   const controls: Parameters<RunOnce>[] = [];
   const runOnce: RunOnce = (...args) => {
     const [{ healthy }, , , { purpose }] = args;
@@ -32,7 +32,7 @@ function confirmLack(blame: Partial<Blame>, lackingControl?: number, format = 8)
     const blamed = { id: "n1", ability: port, group: "n", isFailing: false, isDoubtful: true, hasOtherPort: false, ...blame };
     return trial({ stop: {} }, { ...noRecovery, away: ["n3"], blamed });
   };
-  const { stop } = confirmStall(runOnce, { ...setup, format } as Setup, plan, 1, {});
+  const { stop } = confirmStall(runOnce, setup as Setup, plan, 1, {});
   return { fails: stop !== undefined, controls };
 }
 
@@ -55,11 +55,6 @@ it("gives each control run its own seed and date, and the same members", () => {
     expect(control?.away).toEqual(["n3"]);
     expect(calm).toMatchObject({ faults: [{ fault: "remove" }], bootSeed: undefined });
   }
-});
-
-it("has one control run with the same seed in format 7", () => {
-  const { fails, controls } = confirmLack({}, 2, 7);
-  expect([fails, controls.map(([{ control }, , seed]) => [control, seed])]).toEqual([true, [[undefined, 1]]]);
 });
 
 it.each([

@@ -24,7 +24,7 @@ write("tie.js", 'import http from "node:http";', listens, 'console.log("started 
 app(
   "tie",
   "invariants: [{ at-most-one: started, per: ms }]",
-  "faults: [{ kill: all, at: 500ms, back-after: 100ms }, { power-cut: all, at: 1s, back-after: 100ms }]",
+  "faults: [{ kill: all, at: 500ms, for: 100ms }, { power-cut: all, at: 1s, for: 100ms }]",
   "runs: 10",
 );
 

@@ -40,7 +40,7 @@ function search(lines: readonly string[], args: readonly string[], workload = "r
   return run("log.yaml", "--bail", ...args);
 }
 
-const withKill = ["check: records-prefix", "faults: [{ kill: log, at: 600ms, back-after: 10ms }]"];
+const withKill = ["check: records-prefix", "faults: [{ kill: log, at: 600ms, for: 10ms }]"];
 
 it("reports a truncated value, which shrinking keeps", async () => {
   const { said } = await search(["env: { MAX_LENGTH: 4096 }"], ["--runs", "20"]);

@@ -53,7 +53,7 @@ export function worldOfApp(hosting?: Hosting): World {
     const onRecovery = (result: RecoveryResult): void => {
       recovery = result;
     };
-    const setup = { ...given, seed, onRecovery, shortWait: options.shortWait };
+    const setup = { ...given, onRecovery, shortWait: options.shortWait };
     const earlierTrips = realRoundTrips();
     let recording: Recording;
     try {

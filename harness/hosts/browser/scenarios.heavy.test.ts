@@ -53,7 +53,7 @@ describe("tolerated", () => {
     const setUp = `console.log((await done(db.transaction("items").objectStore("items").getAllKeys())).join());
       await add("a");
       await Promise.all([add("b"), add("c")]);`;
-    const faults = [{ terminate: "overlapping-commit", when: { fact: "overlapping-commit" }, "back-after": "50ms" }];
+    const faults = [{ terminate: "overlapping-commit", when: { fact: "overlapping-commit" }, for: "50ms" }];
     expect((await runPage({ page: pageWith(setUp), faults, scenario: editing() })).lines("tab")).toContain("a,b");
   });
 

@@ -1,6 +1,5 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { targetOf } from "./attach.ts";
 import { ConnectError, findPasswords, parseConnectionString } from "./connection-string.ts";
 import { builtInClients } from "./index.ts";
 
@@ -95,8 +94,8 @@ describe("a connection string", () => {
     ["tls://db", "nats://db?tls=true"],
     ["SASL_SSL://db", "kafka://db?security.protocol=SASL_SSL"],
   ])("%s means %s", (pasted, usual) => {
-    const { ignoredOptions: _ignored, earlyReading: _early, ...meaning } = parse(usual);
-    expect(parse(pasted)).toEqual({ ...meaning, ignoredOptions: expect.anything(), earlyReading: expect.anything() });
+    const { ignoredOptions: _ignored, isPasswordUser: _word, ...meaning } = parse(usual);
+    expect({ ...parse(pasted), isPasswordUser: undefined }).toEqual({ ...meaning, ignoredOptions: expect.anything() });
   });
 
   it.each([
@@ -127,12 +126,6 @@ describe("a connection string", () => {
   it("keeps a second password apart from the options", () => {
     const { options, secretOptions } = parse("redis+sentinel://s?wait=off&sentinelPassword=$PASSWORD");
     expect([options, secretOptions]).toEqual([{ wait: "off" }, { sentinelPassword: variables.PASSWORD }]);
-  });
-
-  it("is read as before in an earlier format", () => {
-    const early = (text: string) => targetOf({ ...parse(text), tls: undefined, ports: {}, port: 1, isEarly: true });
-    expect(early("redis://app@db")).toMatchObject({ user: "app", password: undefined });
-    expect(early("etcd://app:p@db/keys/")).toMatchObject({ user: "app", password: "p", path: "keys/" });
   });
 
   it("agrees with the URL parser about any credentials", () => {

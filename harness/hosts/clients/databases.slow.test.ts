@@ -46,7 +46,7 @@ describe.skipIf(lacks("postgres"))("postgres://", () => {
 describe.skipIf(lacks("mariadbd"))("mysql://", () => {
   const powerCut = (server: string): string[] => [
     "workload: { records: { operations: 30, within: 2s } }",
-    `faults: [{ power-cut: ${server}, at: 1500ms, back-after: 100ms }]`,
+    `faults: [{ power-cut: ${server}, at: 1500ms, for: 100ms }]`,
   ];
 
   it("neither reads nor writes a replica that accepts writes", () =>
@@ -67,7 +67,7 @@ describe.skipIf(lacks("mariadbd"))("mysql://", () => {
 describe.skipIf(lacks("mongod"))("mongodb://", () => {
   const powerCut = [
     "workload: { records: { operations: 60, within: 600ms } }",
-    "faults: [{ power-cut: db, at: 480ms, back-after: 100ms }]",
+    "faults: [{ power-cut: db, at: 480ms, for: 100ms }]",
   ];
 
   const partition = [
@@ -83,9 +83,9 @@ describe.skipIf(lacks("mongod"))("mongodb://", () => {
 });
 
 describe.skipIf(lacks("minio"))("s3://", () => {
-  const powerCut = "faults: [{ power-cut: store, at: 1500ms, back-after: 100ms }]";
+  const powerCut = "faults: [{ power-cut: store, at: 1500ms, for: 100ms }]";
   // MinIO does not sync its last rename, which ext4 commits after 5 s.
-  const laterPowerCut = "faults: [{ power-cut: store, unsynced: lost, at: 8s, back-after: 100ms }]";
+  const laterPowerCut = "faults: [{ power-cut: store, unsynced: lost, at: 8s, for: 100ms }]";
 
   it("finds MinIO linearizable once ext4 has committed its journal", () =>
     expectPass(

@@ -24,14 +24,3 @@ it.each([
   expect(lines).toEqual(`${real}exit 0`.split("\n"));
   expect(unsupported).toEqual(["the system call fsetxattr"]);
 });
-
-it("in format 9, a file has one time, and chmod changes that of its directory", () => {
-  const { lines } = programs.run([probe, "1", "/tmp"], { format: 9 });
-  expect(lines.slice(4, 9)).toEqual([
-    expect.stringContaining("fchmod(fd, 0700) succeeds"),
-    "  d: atime is now",
-    "  d: mtime is now",
-    "  d: ctime is now",
-    expect.stringContaining("fchmod(fd, 0700) succeeds"),
-  ]);
-});

@@ -20,8 +20,3 @@ it.each([1, 2, 3])("gives the events of Linux, with the seed %i", (seed) => {
   expect(lines).toEqual(`${real}exit 0`.split("\n"));
   expect(unsupported).toEqual([]);
 });
-
-it("is missing in format 7", () => {
-  const { cluster } = programs.run([probe, "1", "/tmp"], { format: 7 });
-  expect(cluster.stop?.sentence).toContain("has ended after it used the system call inotify_init1");
-});

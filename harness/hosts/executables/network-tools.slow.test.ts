@@ -84,15 +84,3 @@ describe.each(["ping -n", "busybox ping"])("%s to another machine", (ping) => {
     expect(roundTrips(undefined, { container: { ...rootContainer, isStopped: () => true } })).toEqual([]);
   });
 });
-
-it("format 7 has neither routes nor ICMP", () => {
-  const script =
-    "exec 2>/dev/null; ip route; busybox ip -o link show eth0; cat /proc/net/route; busybox ping -c1 127.0.0.1; true";
-  const { lines, unsupported } = programs.run(["/bin/sh", "-c", script], { env, container: rootContainer, format: 7 });
-  expect(lines).toEqual([
-    expect.stringMatching(/^2: eth0: <BROADCAST,UP> mtu 1500 /),
-    "PING 127.0.0.1 (127.0.0.1): 56 data bytes",
-    "exit 0",
-  ]);
-  expect(unsupported).toEqual(["the file /proc/PID/net/route", "an IP socket with SOCK_RAW"]);
-});

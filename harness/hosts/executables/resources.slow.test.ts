@@ -37,12 +37,9 @@ it("the JVM finds a control group of version 2 without limits", () => {
   );
 });
 
-it("only a container has a control group, and format 7 has none of these folders", () => {
+it("only a container has a control group", () => {
   const script = "echo /sys/* /sys/devices/* /sys/devices/system/cpu/*1 $(grep -c cgroup2 /proc/self/mountinfo) /proc/cgr*";
   const common = "/sys/kernel /sys/devices/system /sys/devices/virtual /sys/devices/system/cpu/cpu1";
   expect(shell(script, { container: rootContainer })[0]).toBe(`/sys/class /sys/devices /sys/fs ${common} 1 /proc/cgroups`);
   expect(shell(script)[0]).toBe(`/sys/class /sys/devices ${common} 0 /proc/cgr*`);
-  expect(shell(script, { container: rootContainer, format: 7 })[0]).toBe(
-    "/sys/devices /sys/devices/system /sys/devices/system/cpu/*1 0 /proc/cgr*",
-  );
 });

@@ -29,7 +29,7 @@ function recorded(name: string, file: string) {
 
 describe("a Go role with a Go client", { timeout: 300_000 }, () => {
   it("keeps its data across a kill, is cut off by a partition, and writes nothing into the project", async () => {
-    const faults = "faults: [{ kill: store, at: 300ms, back-after: 50ms }, { partition: store, at: 800ms, for: 700ms }]";
+    const faults = "faults: [{ kill: store, at: 300ms, for: 50ms }, { partition: store, at: 800ms, for: 700ms }]";
     const { status, said } = await run(scenario("right", {}, faults), "--live");
     expect(status, said).toBe(0);
     expect(recorded("right", "logs/store.log").match(/sees its source: false/g)).toHaveLength(2);
@@ -39,7 +39,7 @@ describe("a Go role with a Go client", { timeout: 300_000 }, () => {
   });
 
   it("confirms a counterexample of the simulation", async () => {
-    const faults = "faults: [{ kill: store, every: 300ms, back-after: 20ms }]";
+    const faults = "faults: [{ kill: store, every: 300ms, for: 20ms }]";
     const { said } = await run(scenario("wrong", {}, faults, "env: { MODE: forgets }"), "--runs", "3", "--bail");
     const file = /replay (reports\/\S+\.yaml)/.exec(said)?.[1];
     expect(file, said).toBeDefined();
@@ -69,7 +69,7 @@ describe("a Go role with a Go client", { timeout: 300_000 }, () => {
   it("is refused without `ports`, and with a fault that only the simulation has", async () => {
     const portless = await run(scenario("portless", { fields: role }), "--live");
     expect(portless.said).toContain("the role store has no `ports`, which a live run needs");
-    const delayed = await run(scenario("delayed", {}, "faults: [{ delay-goroutine: store, at: 1s, for: 1s }]"), "--live");
-    expect(delayed.said).toContain("real processes do not support the fault delay-goroutine; write pause");
+    const delayed = await run(scenario("delayed", {}, "faults: [{ delay-thread: store, at: 1s, for: 1s }]"), "--live");
+    expect(delayed.said).toContain("real processes do not support the fault delay-thread; write pause");
   });
 });

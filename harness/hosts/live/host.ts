@@ -63,7 +63,6 @@ const nearest: Readonly<Record<string, string>> = {
   "power-cut": "kill",
   "fail-over": "kill",
   slow: "pause",
-  "delay-goroutine": "pause",
   "delay-thread": "pause",
   "half-open": "disconnect with heard: one",
 };

@@ -191,7 +191,7 @@ export interface ProcessHost {
   readonly recordsStacks?: boolean;
   /** The simulator's context of the node, for facts and violations. Its messages and timers belong to the machine. */
   readonly ctx: MachineContext;
-  /** Undefined for clients, for setup commands and in earlier formats. */
+  /** Undefined for clients and for setup commands. */
   readonly life?: LifeOfProcess | undefined;
   /** What `now` adds to `ctx.now`, in ms: a whole number of seconds. */
   readonly epochMs: number;

@@ -10,7 +10,7 @@ function firstReported(count: number, isAppStarting: boolean, how: Partial<Ended
     const report = () => reported.push(i);
     const host = {
       isFirstStart: i === 1,
-      ctx: { id: "n1", isCalm: true, legacy: {}, exited() {}, exitedWithError: report, breach: report },
+      ctx: { id: "n1", isCalm: true, exited() {}, exitedWithError: report, breach: report },
     };
     supervise(
       { code: 1, hasListened: true, uptimeMs: 5, wasTerminating: false, ...how } as EndedProcess,

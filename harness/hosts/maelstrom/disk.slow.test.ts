@@ -43,6 +43,6 @@ it("a failure under both models does not say so, and a counterexample keeps its 
   expect([status, said]).toEqual([1, expect.not.stringContaining(needsStrict)]);
   const onExt4 = await run(write("kept.yaml", ...scenario, "disk: ext4"), "--bail", "--shrink", "none");
   const file = /replay (reports\/\S+\.yaml)/.exec(onExt4.said)![1]!;
-  expect(read(file)).toMatch(/^format: 11$.*^disk: ext4$/ms);
+  expect(read(file)).toMatch(/^format: 12$.*^disk: ext4$/ms);
   expect((await start("replay", file).ended).said).toContain("the digest matches");
 });

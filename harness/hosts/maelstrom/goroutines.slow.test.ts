@@ -68,7 +68,7 @@ describe("`tolerated`", () => {
 
 describe("the story of a deadlock", () => {
   it("has the cycle, and the goroutines that wait behind it", async () => {
-    const fault = `faults: [{ delay-goroutine: n0, lines: [${lineOf("issue")}], extra: 50ms, at: 0s, for: 200ms }]`;
+    const fault = `faults: [{ delay-thread: n0, lines: [${lineOf("issue")}], extra: 50ms, at: 0s, for: 200ms }]`;
     await run(write("cycle.yaml", ...busy, "env: { MODE: lock-order }", fault), "--bail", "--shrink", "none");
     const story = reportOf("cycle", "story.txt");
     expect(

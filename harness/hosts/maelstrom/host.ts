@@ -1,6 +1,5 @@
 /** A program that speaks Maelstrom's protocol as a system under test: in the simulation if it can be, or else as real processes. */
 
-import { latestFormat } from "../../compat/formats.ts";
 import { programsIn, type System } from "../../worlds/world.ts";
 import { selectorOf } from "../common/facts.ts";
 import { talks } from "../common/maelstrom/requests.ts";
@@ -48,7 +47,6 @@ export function hostProgram({ name, form, notes = [], module }: HostedProgram, f
       ...worldFor(form, folder, module !== undefined),
       runs: "program",
       nodeKind: "processes",
-      format: latestFormat,
       settleUs: 10_000_000,
     },
     {

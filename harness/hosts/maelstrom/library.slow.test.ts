@@ -95,10 +95,10 @@ write(
   echoes,
   "runs: 2",
   "cases:",
-  "  killed: { faults: [{ kill: n0, at: 100ms, back-after: 10ms }] }",
-  "  cut: { faults: [{ power-cut: n0, at: 100ms, back-after: 10ms }] }",
+  "  killed: { faults: [{ kill: n0, at: 100ms, for: 10ms }] }",
+  "  cut: { faults: [{ power-cut: n0, at: 100ms, for: 10ms }] }",
   "  timeout: { faults: [{ partition: n0, clients: keep, at: 100ms, for: 1s }] }",
-  "  throws: { env: { BUG: yes }, clients: { target: any }, faults: [{ power-cut: n1, at: 10ms, back-after: 10ms }] }",
+  "  throws: { env: { BUG: yes }, clients: { target: any }, faults: [{ power-cut: n1, at: 10ms, for: 10ms }] }",
 );
 
 it("a response never reaches a later process, and only a timeout may stay uncaught", async () => {
@@ -142,7 +142,7 @@ write(
   "  long: { faults: [{ partition: n0, at: 1s, for: 60s }], runs: 1 }",
   "  unreliable: { network: lan, expect: { violation: never gap } }",
   "  killed:",
-  "    { env: { KILLS: yes }, faults: [{ kill: n0, at: 1s, back-after: 1s }], invariants: [{ after: lost, eventually: found, per: node }], runs: 1 }",
+  "    { env: { KILLS: yes }, faults: [{ kill: n0, at: 1s, for: 1s }], invariants: [{ after: lost, eventually: found, per: node }], runs: 1 }",
 );
 
 it("reliable links deliver every message once and in order, and report a peer's crash", async () => {
@@ -186,7 +186,7 @@ write(
   "cases:",
   "  fact: { invariants: [{ one-at-a-time: role.now, is: leader }], expect: { violation: one-at-a-time role.now is leader } }",
   "  state: { invariants: [{ one-at-a-time: now, is: leader }], expect: { violation: one-at-a-time now is leader } }",
-  "  killed: { invariants: [{ one-at-a-time: role.now, is: leader }], faults: [{ kill: elected, at: 500ms, back-after: 1s }], env: { N: 1 } }",
+  "  killed: { invariants: [{ one-at-a-time: role.now, is: leader }], faults: [{ kill: elected, at: 500ms, for: 1s }], env: { N: 1 } }",
   "  heals: { invariants: [{ one-at-a-time: role.now, is: leader, at: end }, { one-at-a-time: now, is: leader, at: end }] }",
 );
 write(

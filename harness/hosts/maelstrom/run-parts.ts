@@ -19,7 +19,7 @@ export const faultsOn = {
   processes: ["kill", "pause", "terminate", "upgrade", "downgrade"],
   members: ["add-server", "remove-others", "remove-server", "replace-server"],
   machines: "power-cut slow clock-jump clock-drift clock-offset clock-freeze".split(" "),
-  goroutines: ["delay-goroutine", "delay-thread"],
+  goroutines: ["delay-thread"],
   disks: "full-disk sync-error slow-sync lost-sync torn-write bit-rot read-error old-disk".split(" "),
 } as const;
 

@@ -35,7 +35,7 @@ async function run(role: string, program: string, faults: string, head = "strate
   return { violation, lines: trace.flatMap((one) => (one.kind === "log" && one.node === "app" ? [one.message] : [])) };
 }
 
-const terminate = "{ terminate: db, at: 500ms, back-after: 300ms }";
+const terminate = "{ terminate: db, at: 500ms, for: 300ms }";
 const readOnly = "{ fail-over: db, old-primary: read-only, at: 500ms, for: 500ms }";
 const postgres = "postgres({ replicas: 1 })";
 
@@ -59,16 +59,6 @@ describe("PostgreSQL", () => {
     ]);
   });
 
-  it("dies of SIGTERM in a counterexample of format 2", async () => {
-    const { lines } = await run(
-      postgres,
-      reconnecting,
-      terminate,
-      "format: 2\nseed: 1\nheal: 2s\nplan: [{ id: o1, at: 0s, client: c1, f: read }]",
-    );
-    expect(lines).toEqual(["down", "lost"]);
-  });
-
   it("stays read-only for connections that were opened before the host name moved", async () => {
     const program = `const write = (db) => db.query("insert into t values (1)").then(() => "ok", (e) => e.code);
       const before = await open(); await before.query("create table t (n int)");
@@ -82,7 +72,7 @@ describe("PostgreSQL", () => {
     ["only while the database is down is correct", "await open();", undefined],
     ["also when the database is back cannot be restarted", 'await open(); if (isRestart) throw new Error("broken");', "starts"],
   ])("an app that crashes on startup %s", async (_, program, check) => {
-    const faults = "{ kill: db, at: 400ms, back-after: 4s }, { kill: app, at: 390ms, back-after: 100ms }";
+    const faults = "{ kill: db, at: 400ms, for: 4s }, { kill: app, at: 390ms, for: 100ms }";
     expect((await run(postgres, program, faults)).violation?.check).toBe(check);
   });
 });

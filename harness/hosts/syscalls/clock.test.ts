@@ -1,11 +1,10 @@
 import { expect, it } from "vitest";
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { CLOCK_REALTIME } from "./abi/process.ts";
 import { Clock } from "./clock.ts";
 
 /** What the wall clock shows 5 ms into a run that began at second 100. */
-function wallClockOf(bootNs: number, format = latestFormat): [number, number] {
-  const host = { elapsed: () => 5, now: () => 100_005, ctx: { now: () => 5, legacy: legacyOf(format) } };
+function wallClockOf(bootNs: number): [number, number] {
+  const host = { elapsed: () => 5, now: () => 100_005, ctx: { now: () => 5 } };
   const clock = new Clock(host as never, bootNs);
   clock.update();
   return clock.read(CLOCK_REALTIME);
@@ -14,8 +13,4 @@ function wallClockOf(bootNs: number, format = latestFormat): [number, number] {
 it("gives machines different wall clocks, within a tenth of a millisecond", () => {
   expect(wallClockOf(1_000_123_456_789)).toEqual([100, 5_056_789]);
   expect(wallClockOf(1_000_987_699_999)).toEqual([100, 5_099_999]);
-});
-
-it("keeps the identical wall clocks of format 7", () => {
-  expect(wallClockOf(1_000_123_456_789, 7)).toEqual([100, 5_000_000]);
 });

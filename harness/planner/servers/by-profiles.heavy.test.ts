@@ -163,7 +163,7 @@ test("damage is repeated, and strikes one server", () => {
 test("races between requests or threads get more operations and no outage", () => {
   for (const { faults, operations } of [...ofProfile("busy"), ...ofProfile("thread-races")]) {
     expect(operations.length).toBeGreaterThanOrEqual(80);
-    expect(faults.filter(({ fault }) => !["bias", "slow-lane", "delay-goroutine"].includes(fault))).toEqual([]);
+    expect(faults.filter(({ fault }) => !["bias", "slow-lane", "delay-thread"].includes(fault))).toEqual([]);
   }
 });
 
@@ -211,7 +211,7 @@ describe("the operations of Linux servers", () => {
 
 describe("the lines of delays", () => {
   const picksOf = (options: string, count: number) =>
-    plans("complete", `{ delay-goroutine: any, at: 100ms, for: 10ms ${options} }`, count).map(({ faults }) =>
+    plans("complete", `{ delay-thread: any, at: 100ms, for: 10ms ${options} }`, count).map(({ faults }) =>
       Number(faults.find(({ params }) => "pick" in params)!.params["pick"]),
     );
 

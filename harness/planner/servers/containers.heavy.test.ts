@@ -13,7 +13,6 @@ import { runTraced } from "../../run/simulate.ts";
 import { asExplicit, clusterOf, loadScenario, writeExplicit } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import { policies } from "../../worlds/policy.ts";
-import { checksHealthThroughout } from "../../worlds/servers/health-checks.ts";
 import { simulated } from "../../worlds/simulated.ts";
 import type { System } from "../../worlds/world.ts";
 import type { PlanContext } from "../common/context.ts";
@@ -93,7 +92,7 @@ const runOf = (app: string, item: string, ...lines: string[]) =>
 
 describe("recreate", () => {
   test("orders a new container, and waits for the old one's own grace period", () => {
-    const run = runOf("compose", "recreate: db2, at: 100ms, back-after: 10ms");
+    const run = runOf("compose", "recreate: db2, at: 100ms, for: 10ms");
     expect(ordersOf(run)).toEqual([
       'db2 {"recreates":true,"usesOwnGrace":true}',
       expect.stringContaining("killAfter"),
@@ -125,7 +124,7 @@ describe("recreate", () => {
 describe("a stop without `grace`", () => {
   const own = 'db1 {"recreates":false,"usesOwnGrace":true}';
 
-  test.each(["terminate", "rolling-restart"])("by %s has the container's own, but not in a released format", (word) => {
+  test.each(["terminate", "rolling-restart"])("by %s has the container's own, but 10 s in a file of format 7", (word) => {
     const item = `${word}: db1, at: 100ms${word === "terminate" ? "" : ", down: 1ms, pace: 1ms"}`;
     expect(ordersOf(runOf("compose", item))[0]).toBe(own);
     expect(paramsOf("compose", `${item}, grace: 1s`)[0]).toMatchObject({ graceUs: 1_000_000 });
@@ -264,10 +263,4 @@ describe("the search", () => {
     const again = runTraced(prepare(loadScenario(saved, "saved.yaml", catalogue), catalogue), 1);
     expect(again.digest).toBe(first.digest);
   });
-});
-
-test("about one run in three checks health throughout, but none of a released format", () => {
-  const countOf = (format: 7 | 8) =>
-    seeds(300).filter((seed) => checksHealthThroughout({ protocol: systems[1]!, format }, seed)).length;
-  expect([countOf(7), Math.round(countOf(8) / 50)]).toEqual([0, 2]);
 });

@@ -55,7 +55,7 @@ describe("a retention time that is no timer", () => {
       },
     };
   };
-  const crashes = "faults: [{ crash: any, every: 200ms..400ms, back-after: 50ms..100ms }]\n";
+  const crashes = "faults: [{ crash: any, every: 200ms..400ms, for: 50ms..100ms }]\n";
 
   it("runs out when the scenario allows an outage that long, although all servers crash often", () => {
     expect(failing(world(forgets, `${crashes}longest-outage: 20s`)).length).toBeGreaterThan(0);

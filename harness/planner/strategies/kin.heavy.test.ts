@@ -45,7 +45,7 @@ function renamed(fault: Fault, word: string): Fault {
 
 /** One after the other, so that each has its turn in a plan of its own. */
 const usual: Readonly<Record<string, string>> = {
-  crash: "crash: any, every: 200ms..600ms, back-after: 5ms..50ms",
+  crash: "crash: any, every: 200ms..600ms, for: 5ms..50ms",
   hold: "hold: any, every: 300ms..600ms, for: 50ms..200ms",
   partition: "partition: any, every: 400ms..800ms, for: 50ms..300ms",
   pause: "pause: any, every: 400ms..800ms, for: 50ms..300ms",

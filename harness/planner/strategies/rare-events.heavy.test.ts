@@ -47,7 +47,7 @@ test.each([
   ["{ restart: any }", 3_050],
 ])("a fault that waits for %s begins at %i ms", (moment, ms) => {
   const events = [order("nothing", "500ms"), order("burst", "1s"), order("burst", "2s")];
-  const crash = "{ crash: n1, between: handlers, at: 3s, back-after: 50ms }";
+  const crash = "{ crash: n1, between: handlers, at: 3s, for: 50ms }";
   const scenario = prepared(...events, crash, `{ name: waiting, pause: n2, when: ${moment}, for: 1ms }`);
   const { trace } = runTraced(scenario, 1, { sites: false });
   expect(trace.find((record) => record.kind === "fault" && record.id === "waiting")?.atUs).toBe(ms * 1_000);

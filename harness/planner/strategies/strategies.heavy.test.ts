@@ -24,8 +24,8 @@ network: { latency: { heavy-tail: { min: 1ms, median: 4ms, max: 100ms } }, dupli
 faults:
   - { name: scripted, pause: n2, at: 300ms..500ms, for: 100ms }
   - { name: named, hold: any, when: { fact: leader, nth: 1..3 }, for: 50ms..200ms }
-  - { crash: [n1], between: handlers, every: 200ms..600ms, back-after: 5ms..50ms }
-  - { name: mid-write, crash: any, between: persists, every: 200ms..600ms, back-after: 5ms..50ms }
+  - { crash: [n1], between: handlers, every: 200ms..600ms, for: 5ms..50ms }
+  - { name: mid-write, crash: any, between: persists, every: 200ms..600ms, for: 5ms..50ms }
   - { name: cut-off, partition: any, every: 400ms..800ms, for: 50ms..300ms }
   - { name: skew, clock-drift: any, every: 500ms..700ms, for: 200ms..400ms }
 `;
@@ -192,7 +192,7 @@ clients: 1
 workload: { propose: { operations: 1, decisions: 1, within: 200ms } }
 network: { latency: 1ms }
 faults:
-  - { crash: acceptor, every: 50ms..100ms, back-after: 5ms }
+  - { crash: acceptor, every: 50ms..100ms, for: 5ms }
   - { hold: acceptor, every: 50ms..100ms, for: 20ms }
 strategy: exhaustive
 `;

@@ -70,7 +70,7 @@ function store({ syncsAfterMs, readsCopies, drops, copyType = "Copy" }: Code): P
 
 const textFor = ({ syncsAfterMs }: Code): string => `protocol: store
 workload: { register: { operations: 8, within: 1s, mix: { read: 1, write: 1 } } }
-faults: [${syncsAfterMs ? "{ crash: n1, every: 150ms..400ms, back-after: 5ms }" : "{ partition: any, every: 300ms, for: 200ms }"}]
+faults: [${syncsAfterMs ? "{ crash: n1, every: 150ms..400ms, for: 5ms }" : "{ partition: any, every: 300ms, for: 200ms }"}]
 strategy: random
 runs: 20`;
 

@@ -20,7 +20,7 @@ export const crash = (by: string, fields: Fields = {}) => [
   { kind: "restart", node: "kv1" },
 ];
 export const delay = (by: string, line: string, forUs = 1_000) => [
-  begin(by, "delay-goroutine"),
+  begin(by, "delay-thread"),
   { kind: "delay", node: "kv1", line, operation: "Lock", forUs, by },
 ];
 export const invoke = (op: string, f: string, maintenance = false) => ({

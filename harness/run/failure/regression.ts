@@ -7,7 +7,6 @@ import { type Catalogue, faultOf } from "../../scenario/catalogue.ts";
 import { type FailureRecord, savedRunOf } from "../../scenario/saved-runs.ts";
 import { withViolatedCheck } from "../../scenario/stored/edition.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { parseRange } from "../../text/units.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { prepare } from "../prepare.ts";
 import type { Violation } from "../run.ts";
@@ -72,9 +71,8 @@ export function longestDurations(origin: Scenario, counterexample: Scenario, cat
   const { faults } = counterexample.explicit!.plan;
   const entries = origin.faults.flatMap((item) => {
     const saved = faults.filter(({ id }) => id === item.id || itemOf(id) === item.id);
-    const { lengthOption, traits } = faultOf(item.fault, catalogue);
-    const length: unknown = lengthOption && Object(item.item)[lengthOption];
-    const range = typeof length === "string" ? parseRange(length) : item.for;
+    const { traits } = faultOf(item.fault, catalogue);
+    const range = item.for;
     if (saved.length === 0 || range === undefined) return [];
     const limitsUs = [range.maxUs];
     if ("every" in item.when && isOutage(traits)) limitsUs.push(origin.longestOutageUs ?? 0);

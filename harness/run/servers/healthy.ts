@@ -4,7 +4,6 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import type { Healthy } from "../../sim/servers/health.ts";
 import { forReason } from "../../worlds/reasons.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
-import { finalRequestRulesOf } from "../../worlds/servers/final-request-rules.ts";
 import { startOf } from "../../worlds/servers/first-start.ts";
 import type { World, WorldOptions } from "../../worlds/world.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "../prepared.ts";
@@ -19,9 +18,9 @@ export const measuredSeed = -2_000;
 const known = new WeakMap<World, Map<string, Healthy | undefined>>();
 
 /** Whether runs are compared with a description. A script ends its run itself. */
-export function needsDescription({ scenario, world, workload, format = 1 }: Prepared): boolean {
+export function needsDescription({ scenario, world, workload }: Prepared): boolean {
   const { describes } = world.policy;
-  if (describes === "never" || workload.script !== undefined || !finalRequestRulesOf(format).usesDescription) return false;
+  if (describes === "never" || workload.script !== undefined) return false;
   const asked = scenario.policy.role ?? scenario.servers[0]!.role;
   return describes === "always" || scenario.servers.filter(({ role }) => role === asked).length > 1;
 }
@@ -90,15 +89,15 @@ const unusedFields: ReadonlySet<string> = new Set<keyof Scenario>([
   ...(["faults", "supports", "zones", "longestOutageUs", "fewest", "extraClients", "hasExtraClients", "openOptions"] as const),
   ...(["openWithSteadyTimers", "runs", "check", "promises", "expect", "require", "reach", "outOfReach", "limits"] as const),
   // The key has what follows from these.
-  ...(["explicit", "from", "strategy", "start", "format", "mutant", "mutation"] as const),
+  ...(["explicit", "from", "strategy", "start", "edition", "violated", "mutant", "mutation"] as const),
 ]);
 
 /** Everything that the describing run depends on. Otherwise the order of a worker's runs would decide their verdicts. */
 function keyOf(prepared: Prepared): string {
-  const { scenario, format, invariants, mutant, mutation } = prepared;
+  const { scenario, invariants, mutant, mutation } = prepared;
   const seed = rootSeed(scenario, measuredSeed);
   const fields = Object.entries(scenario).filter(([name, value]) => value !== undefined && !unusedFields.has(name));
   fields.sort(([a], [b]) => (a < b ? -1 : 1));
   const checked = invariants.map(({ name }) => name);
-  return JSON.stringify([fields, seed, startOf(prepared, seed), format, checked, mutant?.name, mutation]);
+  return JSON.stringify([fields, seed, startOf(prepared, seed), checked, mutant?.name, mutation]);
 }

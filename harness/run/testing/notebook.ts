@@ -122,8 +122,8 @@ clients: 2
 workload: { register: { operations: 30, within: 3s, mix: { read: 1, write: 1 } } }
 network: { latency: 1ms..5ms }
 faults:
-  - { crash: any, between: effects, every: 200ms..400ms, back-after: 5ms..50ms }
-  - { crash: owner, between: sends, every: 100ms..250ms, back-after: 5ms..50ms }
+  - { crash: any, between: effects, every: 200ms..400ms, for: 5ms..50ms }
+  - { crash: owner, between: sends, every: 100ms..250ms, for: 5ms..50ms }
 settle: 2s
 check: [linearizable, invariants]
 runs: 25

@@ -11,7 +11,7 @@ workload: { key-value: { operations: 30, within: 4s, keys: 2 } }
 network: { latency: { heavy-tail: { min: 1ms, median: 6ms, max: 400ms } }, loss: 1%, duplicate: 2% }
 faults:
   - { partition: leader, with: one client, at: 500ms..2s, for: 1s }
-  - { crash: any, between: persists, every: 1s..2s, back-after: 50ms..500ms }
+  - { crash: any, between: persists, every: 1s..2s, for: 50ms..500ms }
   - { clock-drift: any, at: 1s, for: 1s }
 `,
   "abd, calm": `

@@ -66,7 +66,7 @@ function protocolSchema({ name, mutants, options, workloads, invariants, goals }
   const specs = Object.entries(options ?? {}).map(([option, spec]) => [option, optionSchema(spec)] as const);
   const check = oneOfOrPath([...checkers, responsesCheck, "invariants", ...invariants.map(({ name }) => name)]);
   const properties = {
-    mutant: oneOf([...mutantNames(mutants), ...mutants.flatMap(({ aliases = [] }) => aliases), noMutant]),
+    mutant: oneOf([...mutantNames(mutants), noMutant]),
     options: { properties: Object.fromEntries(specs), additionalProperties: false },
     workload: { propertyNames: oneOfOrPath(workloads) },
     check: { anyOf: [check, { type: "array", items: check }] },

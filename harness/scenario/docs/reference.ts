@@ -157,7 +157,7 @@ Each item has the name of a fault as a key, and the fault's target as that key's
 
 \`\`\`yaml
 faults:
-  - { crash: any, every: 1s..2s, back-after: 50ms..300ms }
+  - { crash: any, every: 1s..2s, for: 50ms..300ms }
   - { name: old-leader, partition: leader, with: one client, at: 1s..3s, for: 2s }
   - { crash: coordinator, before: { send: commit, nth: 2 } }
 \`\`\`
@@ -250,7 +250,7 @@ A cluster repairs most of what one fault has done, so \`reactive\` begins each f
 
 With \`supports: [failover]\`, two runs in three end with [one server gone for good](disruptions.md#a-server-that-stays-down).
 
-\`--strategy reactive\` also searches protocols and other simulated systems under \`tolerated\`. The names ${profiles["reactive"]!.aliases!.map((name) => `\`${name}\``).join(", ")} stand for it.`;
+\`--strategy reactive\` also searches protocols and other simulated systems under \`tolerated\`.`;
 
 function weightsOf({ weight, weightWithTransactions, weightWithoutCopies }: ProfileEntry): string {
   if (weight === 0) return "the first seeds, and a few later ones";
@@ -328,7 +328,6 @@ const describedElsewhere: Readonly<Record<string, string>> = {
   disk: "It is [`strict` or `ext4`](disk.md).",
   start: "It selects [a `warm` or a `first` start](disk.md#files-from-the-first-start); with either, no seeds share a boot.",
   limits: "See [below](#limits), and [those of the standard disruptions](disruptions.md#limits).",
-  format: "The number selects [the behaviour that it was saved with](formats.md).",
   cases: "See [below](#several-scenarios-in-one-file).",
   matrix: "See [below](#several-scenarios-in-one-file).",
 };

@@ -2,13 +2,14 @@
 
 import { flow } from "../../text/flow.ts";
 import { variants } from "../cases.ts";
+import { renameOldSpellings } from "../stored/migrate.ts";
 import { readYaml } from "../text/yaml.ts";
 
 /** `text` must have been loaded before, so that its errors have been reported. `name` is the case; undefined in a file without cases. */
 export function writeCase(text: string, name: string | undefined): string {
   const yaml = readYaml(text);
   if (!("data" in yaml)) throw new Error("only a loaded scenario can be expanded");
-  const all = variants(yaml.data as Readonly<Record<string, unknown>>, () => {});
+  const all = variants(renameOldSpellings(yaml.data).data as Readonly<Record<string, unknown>>, () => {});
   const variant = all.find((one) => one.name === name);
   if (variant === undefined) throw new Error(`there is no case "${name}"`);
   // A claim is judged by all cases of its file together, so one case alone does not carry it.

@@ -124,7 +124,7 @@ test("without `for`, a fault lasts for its default duration, or else until the h
 
 test("an explicit scenario has its one plan, whatever the numbers", () => {
   const explicit = load(
-    `format: 1\nseed: 4\nprotocol: paxos\nworkload:\n  key-value: { within: 8s }\nplan:\n  - { id: o9, client: c2, at: 5ms, f: read }\n`,
+    `format: 12\nseed: 4\nprotocol: paxos\nworkload:\n  key-value: { within: 8s }\nplan:\n  - { id: o9, client: c2, at: 5ms, f: read }\n`,
   );
   const plan = { operations: [{ id: "o9", client: "c2", atUs: 5_000, op: { f: "read" } }], faults: [], healAtUs: 8_000_000 };
   expect(plans(explicit, 2)).toEqual([plan, plan]);

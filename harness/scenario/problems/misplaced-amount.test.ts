@@ -30,7 +30,7 @@ test.each([
   ["loss: 5%", ["loss: all, share: 5%"]],
   ["loss: 0.05", ["loss: all, share: 5%", "loss: all, share: 0.05%"]],
   ["pause: 200 ms", ["pause: any, for: 200ms"]],
-  ["crash: 2s", ["crash: any, back-after: 2s"]],
+  ["crash: 2s", ["crash: any, for: 2s"]],
   ["slow-link: 100ms..200ms", ["slow-link: all, extra: 100ms..200ms"]],
   ["clock-drift: -300ppm", ["clock-drift: any, by: -300ppm"]],
 ])("%s", (fault, proposals) => {

@@ -10,8 +10,9 @@ export function misplacedAmount(fault: Fault, value: unknown): string | undefine
   const amounts = amountsIn(value);
   if (amounts.length === 0) return undefined;
   const shape: Readonly<Record<string, z.ZodType>> = faultSchema(fault).shape;
-  // A length would fit any duration, so the fault's own options come first.
-  const options = [...ownOptions(fault), ...(fault.lasts === "for" ? ["for"] : [])];
+  // A length would fit any duration, so the fault's own options come first. But the main amount of a stop is its downtime.
+  const length = fault.lasts === "for" ? ["for"] : [];
+  const options = fault.forFrom === "effect" ? [...length, ...ownOptions(fault)] : [...ownOptions(fault), ...length];
   const fitting = amounts.flatMap((amount) => {
     const option = options.find((key) => takesAmount(shape[key]!, amount));
     return option === undefined ? [] : [{ option, amount }];

@@ -7,6 +7,7 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import type { System, World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
+import { isMarkedExplicit } from "../stored/format.ts";
 
 /** Clocks count µs since 1970 in doubles, which are exact until the year 2255. */
 const years = { min: 1980, max: 2199 } as const;
@@ -14,9 +15,10 @@ const years = { min: 1980, max: 2199 } as const;
 const dayOrTime = z.union([z.iso.date(), z.iso.datetime({ precision: 0 })]);
 
 /** A counterexample has its date written, if that is not the usual one. */
-function dateOfCertificates({ date, format }: ScenarioFile, { defaultDate }: System): string | undefined {
+function dateOfCertificates(file: ScenarioFile, { defaultDate }: System): string | undefined {
+  const { date } = file;
   const year = Number(defaultDate?.slice(0, 4));
-  return date === undefined && format === undefined && year >= years.min && year <= years.max ? defaultDate : undefined;
+  return date === undefined && !isMarkedExplicit(file) && year >= years.min && year <= years.max ? defaultDate : undefined;
 }
 
 export function dateNotes(file: ScenarioFile, system: System): string[] {

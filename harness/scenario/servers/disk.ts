@@ -4,6 +4,7 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import type { World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
+import { isMarkedExplicit } from "../stored/format.ts";
 
 export function diskModel({ disk }: ScenarioFile, world: World, report: Report): Pick<Scenario, "disk"> {
   if (disk === undefined) return {};
@@ -18,11 +19,12 @@ export function diskModel({ disk }: ScenarioFile, world: World, report: Report):
 }
 
 /** Real processes have no power cuts, so a live replay ignores the key. */
-export function firstStart({ start, format }: ScenarioFile, world: World, report: Report): Pick<Scenario, "start"> {
+export function firstStart(file: ScenarioFile, world: World, report: Report): Pick<Scenario, "start"> {
+  const { start } = file;
   if (start === undefined || world.isLive === true) return {};
   if (world.hasCompleteServers !== true)
     report(["start"], "does-not-go-together", "only Linux servers can have a warm start; remove the key", "key");
-  if (start === "forming" && format === undefined)
+  if (start === "forming" && !isMarkedExplicit(file))
     report(["start"], "explicit", "only an explicit scenario can have this value; write `strategy: forming` instead");
   return { start };
 }

@@ -4,19 +4,16 @@ import type { Cluster } from "../../faults/fault.ts";
 import type { System } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
+import { isMarkedExplicit } from "../stored/format.ts";
 
 /** The rows consist of these faults. */
 const words = ["pause", "power-cut", "crash", "kill"];
 
-export function checkHostFailure(
-  { supports = [], format }: ScenarioFile,
-  system: System,
-  cluster: Cluster,
-  report: Report,
-): void {
+export function checkHostFailure(file: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
+  const { supports = [] } = file;
   const at = supports.indexOf("host-failure");
   // A counterexample may have lost the services.
-  if (at < 0 || format !== undefined || system.unavailable !== undefined) return;
+  if (at < 0 || isMarkedExplicit(file) || system.unavailable !== undefined) return;
   const complain = (message: string): void => report(["supports", at], "does-not-go-together", message);
   const excluded = system.doesNotTolerate?.find((word) => words.includes(word));
   if (cluster.hasServices !== true)
@@ -27,9 +24,10 @@ export function checkHostFailure(
     complain(`host-failure needs the fault ${excluded}, which is in doesNotTolerate; remove one of them`);
 }
 
-export function checkReboot({ supports = [], format }: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
+export function checkReboot(file: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
+  const { supports = [] } = file;
   const at = supports.indexOf("reboot");
-  if (at < 0 || format !== undefined || system.unavailable !== undefined) return;
+  if (at < 0 || isMarkedExplicit(file) || system.unavailable !== undefined) return;
   const complain = (message: string): void => report(["supports", at], "does-not-go-together", message);
   const hasCompose = [...(cluster.containers?.values() ?? [])].some(({ isReplacedAtStop }) => !isReplacedAtStop);
   const excluded = system.doesNotTolerate?.find((word) => word === "reboot" || word === "terminate");

@@ -3,6 +3,7 @@
 import type { Variant } from "../cases.ts";
 import { matchSchema } from "../problems/match-schema.ts";
 import type { Report } from "../problems/problems.ts";
+import { isMarkedExplicit } from "../stored/format.ts";
 import { connectSchema } from "./compose.ts";
 import { findRequestProblems, httpRequestFields, httpRequestKeys } from "./http-requests.ts";
 import { keysSchema, platformKeysOf, platformSchema } from "./platform.ts";
@@ -18,7 +19,7 @@ export function withPlatformApp(variant: Variant, names: Readonly<Record<string,
   const data = Object.fromEntries(Object.entries(rest).filter(([key]) => !(key in httpRequestFields)));
   const { compose: oldCompose, kubernetes: oldKubernetes, images: oldImages, ...old } = Object(data["old"]);
   // A counterexample repeats `connect` there.
-  if (data["format"] !== undefined && old.connect === connect) for (const key of ["connect", ...httpRequestKeys]) delete old[key];
+  if (isMarkedExplicit(data) && old.connect === connect) for (const key of ["connect", ...httpRequestKeys]) delete old[key];
   const hasOldApp = [oldCompose, oldKubernetes, oldImages].some((value) => value !== undefined);
   const here: Report = (at, ...more) => report(variant.origin(at), ...more);
   const refuse = (key: string, message: string): undefined => void here([key], "either-or", message, "key");

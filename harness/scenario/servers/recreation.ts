@@ -7,6 +7,7 @@ import type { System } from "../../worlds/world.ts";
 import type { ReadItem } from "../items.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
+import { isMarkedExplicit } from "../stored/format.ts";
 
 /** The servers that faults may strike, and whose containers pass this test. */
 export function containersWhere(
@@ -25,9 +26,10 @@ export function recreatable(cluster: Cluster): NodeId[] {
 }
 
 /** Reports a claim of recreation that no fault could test. */
-export function checkRecreation({ supports = [], format }: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
+export function checkRecreation(file: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
+  const { supports = [] } = file;
   // A counterexample may have lost the servers with volumes.
-  if (format !== undefined) return;
+  if (isMarkedExplicit(file)) return;
   const at = supports.indexOf("recreation");
   if (at < 0 || system.unavailable !== undefined || recreatable(cluster).length > 0) return;
   report(
@@ -40,12 +42,9 @@ export function checkRecreation({ supports = [], format }: ScenarioFile, system:
 }
 
 /** The note for a pass whose containers have restarted, and have kept addresses that Docker may exchange. */
-export function untestedAddresses(
-  { supports = [], format }: ScenarioFile,
-  items: readonly ReadItem[],
-  cluster: Cluster,
-): string[] {
-  if (supports.includes("recreation") || format !== undefined) return [];
+export function untestedAddresses(file: ScenarioFile, items: readonly ReadItem[], cluster: Cluster): string[] {
+  const { supports = [] } = file;
+  if (supports.includes("recreation") || isMarkedExplicit(file)) return [];
   if (!items.some(({ fault }) => fault.traits?.stopsNode !== undefined)) return [];
   const movable = containersWhere(cluster, ({ addressPool }) => addressPool !== undefined);
   const pools = new Set(movable.map((node) => cluster.containers!.get(node)!.addressPool));

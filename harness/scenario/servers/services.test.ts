@@ -27,6 +27,5 @@ it("leaves every scenario that was valid without services as it is", () => {
   expect(servicesOf({ supports }, { hasVolume: false })).toHaveLength(2);
   expect(servicesOf({ supports }, { hasVolume: true })).toBeUndefined();
   expect(servicesOf({}, { hasVolume: false })).toBeUndefined();
-  expect(servicesOf({ supports, format: 8 }, { hasVolume: false })).toBeUndefined();
   expect(servicesOf({ supports, workload: { records: {} } }, { hasVolume: false })).toBeUndefined();
 });

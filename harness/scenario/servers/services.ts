@@ -1,7 +1,6 @@
 /** Decides whether a scenario tests a service instead of a store, and groups its servers by name. */
 
 import { sessionsLast } from "../../check/servers/sessions.ts";
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
 import { requests } from "../../workloads/requests.ts";
 import { atLeastOnce, jobs } from "../../workloads/servers/back-ends/jobs.ts";
@@ -13,15 +12,15 @@ import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
 
 /** Containers that claim to survive recreation without any volume cannot be a store. */
-function isStateless({ supports = [], format = latestFormat }: ScenarioFile, system: System): boolean {
-  if (!supports.includes("recreation") || legacyOf(format).onlyStores) return false;
+function isStateless({ supports = [] }: ScenarioFile, system: System): boolean {
+  if (!supports.includes("recreation")) return false;
   const containers = [...(worldOf(system).containers?.values() ?? [])];
   return containers.length > 0 && !containers.some(({ hasVolume }) => hasVolume);
 }
 
 /** A scenario with failovers or maintenance tests the queue itself. */
-function asksForStore({ supports = [], format = latestFormat }: ScenarioFile): boolean {
-  return supports.includes("failover") || supports.includes("maintenance") || legacyOf(format).jobsOfStores;
+function asksForStore({ supports = [] }: ScenarioFile): boolean {
+  return supports.includes("failover") || supports.includes("maintenance");
 }
 
 /** Scenarios with the workload jobs were released with `writes-resume`, which a round trip therefore takes for `requests-resume`. */

@@ -1,21 +1,38 @@
-/** Formats a scenario file: keys in the order of the reference, two spaces of indentation. Comments and inline collections stay. */
+/** Formats a scenario file: keys in the order of the reference, two spaces of indentation, and current names for old spellings. Comments and inline collections stay. */
 
-import { isMap, isScalar, Lexer, type Pair, parseDocument } from "yaml";
+import { type Document, isAlias, isCollection, isMap, isScalar, Lexer, type Pair, parseDocument } from "yaml";
 import { topLevelKeys } from "../keys.ts";
 import { formatProblem, ScenarioError } from "../problems/problems.ts";
+import { type Edit, findOldSpellings } from "../stored/spellings.ts";
 import { readYaml } from "./yaml.ts";
 
 /** Control characters that the lexer inserts between tokens. They never occur in a scenario. */
 const marks: readonly string[] = ["\u0002", "\u0018", "\u001f"];
 
-/** The formatted text, with the same data. @throws ScenarioError when the text is not YAML */
+/** The formatted text, with the same meaning. `format` and `edition` stay as they are. @throws ScenarioError when the text is not YAML */
 export function formatScenario(text: string, file: string): string {
   const yaml = readYaml(text);
   if (!("data" in yaml))
     throw new ScenarioError(yaml.map((flaw) => ({ file, ...flaw, message: formatProblem([], flaw.message) })));
   const document = parseDocument(text, { schema: "core", resolveKnownTags: false, stringKeys: true });
+  for (const edit of findOldSpellings(yaml.data).edits) applyEdit(document, edit);
   if (isMap(document.contents)) document.contents.items = sortKeys(document.contents.items);
   return withoutPadding(document.toString({ lineWidth: 0, indent: 2 }));
+}
+
+/** Changes scalars in place, so that their comments stay. An edit behind an alias changes the anchor, perhaps for the second time. */
+function applyEdit(document: Document, edit: Edit): void {
+  const resolve = (node: unknown): unknown => (isAlias(node) ? node.resolve(document) : node);
+  const childOf = (node: unknown, step: string | number): unknown =>
+    isCollection(node) ? resolve(node.get(step, true)) : undefined;
+  const parent = edit.path.slice(0, -1).reduce(childOf, document.contents);
+  if (!isMap(parent)) return;
+  const last = edit.path.at(-1)!;
+  if ("value" in edit) {
+    parent.set(last, typeof edit.value === "string" ? edit.value : document.createNode(edit.value, { flow: true }));
+    return;
+  }
+  for (const { key } of parent.items) if (isScalar(key) && key.value === last) key.value = edit.key;
 }
 
 /** Unknown keys come last. A comment at the top of the file stays there. */

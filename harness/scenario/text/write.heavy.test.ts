@@ -109,7 +109,7 @@ test("a scenario without a plan cannot be written", () => {
 test("a comment cannot become a part of the scenario", () => {
   const explicit = asExplicit(scenario, 408, story, catalogue);
   const text = writeExplicit(explicit, catalogue, ["seen:\nprotocol: commit\r\n\u0000runs: 5"]);
-  expect(text).toMatch(/^# seen:\n# protocol: commit\n# runs: 5\nformat: 1\n/);
+  expect(text).toMatch(/^# seen:\n# protocol: commit\n# runs: 5\nformat: 12\n/);
   expect(lineless(read(text))).toEqual(lineless(explicit));
 });
 

@@ -9,9 +9,9 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import { startOffsetsOf } from "../../worlds/start-offsets.ts";
 import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
-import { formatOf } from "../format.ts";
 import { explicitOld } from "../servers/old.ts";
 import { explicitPlatform } from "../servers/platform.ts";
+import { currentFormat } from "../stored/format.ts";
 import { replacePathsWithNames } from "../user-modules.ts";
 import { isBound } from "../values/limits.ts";
 import { explicitMoment } from "../values/moments.ts";
@@ -30,7 +30,7 @@ export function writeExplicit(
 ): string {
   const { explicit } = scenario;
   if (explicit === undefined) throw new Error(`${scenario.file} has no plan; only an explicit scenario can be written`);
-  const { plan, seed } = explicit;
+  const { plan } = explicit;
   const protocol = protocolOf(scenario, catalogue);
   const { name, settings } = scenario.workload;
   const lines = commentLines(comment);
@@ -45,7 +45,7 @@ export function writeExplicit(
     else lines.push(`${key}:`, ...items.map((item) => `  - ${write(item)}`));
   };
   const { runs, programHash } = worldOf(protocol);
-  add("format", formatOf(scenario, catalogue));
+  add("format", currentFormat);
   add("edition", scenario.edition);
   add("violated", scenario.violated);
   add("description", scenario.description);
@@ -81,12 +81,7 @@ export function writeExplicit(
   add("known-assertions", scenario.knownAssertions);
   add("known-findings", scenario.knownFindings);
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
-  add("seed", seed);
-  add("boot-seed", plan.bootSeed);
-  add("skip-starts", plan.skipsStarts);
-  add("start-offsets", explicitOffsets(scenario, catalogue));
-  add("final-round", plan.finalRound);
-  add("heal", formatUs(plan.healAtUs));
+  for (const [key, value] of Object.entries(runKeysOf(scenario, catalogue))) add(key, value);
   list("faults", explicitFaults(plan, scenario, catalogue));
   list("plan", plan.operations.map(explicitOperation));
   if (scenario.inputs !== undefined) lines.push(...inputLines(scenario.inputs));
@@ -97,10 +92,26 @@ function commentLines(comment: readonly string[]): string[] {
   return comment.flatMap((text) => text.split("\n")).map((line) => `# ${line.replace(/[\p{C}\u2028\u2029]/gu, "")}`.trimEnd());
 }
 
+/** What the seed has decided, apart from the faults and operations. */
+function runKeysOf(scenario: Scenario, catalogue: Catalogue): Record<string, unknown> {
+  const { plan, seed } = scenario.explicit!;
+  return {
+    seed,
+    "boot-seed": plan.bootSeed,
+    "skip-starts": plan.skipsStarts,
+    "start-offsets": explicitOffsets(scenario, catalogue),
+    "health-checks": plan.healthChecks,
+    ending: plan.ending,
+    watch: plan.watch,
+    "final-round": plan.finalRound,
+    heal: formatUs(plan.healAtUs),
+  };
+}
+
 function explicitOffsets(scenario: Scenario, catalogue: Catalogue): object | undefined {
   const { plan, seed } = scenario.explicit!;
   const [protocol, workload] = [protocolOf(scenario, catalogue), workloadOf(scenario, catalogue)];
-  const offsets = startOffsetsOf({ scenario, protocol, workload, format: formatOf(scenario, catalogue) }, plan, seed);
+  const offsets = startOffsetsOf({ scenario, protocol, workload }, plan, seed);
   return offsets && Object.fromEntries(Object.entries(offsets).map(([node, us]) => [node, formatUs(us)]));
 }
 

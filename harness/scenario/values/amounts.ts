@@ -8,6 +8,7 @@ import type { Catalogue } from "../catalogue.ts";
 import { writeData } from "../plan/expand.ts";
 import type { Path } from "../problems/problems.ts";
 import { envelope, faultSchema } from "../schema.ts";
+import { renameOldSpellings } from "../stored/migrate.ts";
 import { readYaml } from "../text/yaml.ts";
 import { replacePathsWithNames } from "../user-modules.ts";
 import { whenWords } from "../words.ts";
@@ -41,7 +42,7 @@ export interface Spread {
 export function spread(text: string, file: string, name: string | undefined, catalogue: Catalogue): Spread {
   const yaml = readYaml(text);
   if (!("data" in yaml)) throw new Error("only a loaded scenario has amounts");
-  const variant = variants(yaml.data as Keys, () => {}).find((one) => one.name === name);
+  const variant = variants(renameOldSpellings(yaml.data).data as Keys, () => {}).find((one) => one.name === name);
   if (variant === undefined) throw new Error(`there is no case "${name}"`);
   // The result is written to another folder, so user modules are named from the working directory.
   const { claim: _claim, ...data } = replacePathsWithNames(variant.data, catalogue.own?.names[file] ?? {}) as Keys;
@@ -93,9 +94,8 @@ function faultAmounts({ faults }: Keys, catalogue: Catalogue): Amount[] {
       const time = (whenWords as readonly string[]).includes(key);
       // A moment is no amount, and a time that the item does not have would make it another item.
       if (key === "name" || (time && item[key] === undefined)) return [];
-      const whole = key === "for" && fault.lengthOption !== undefined;
       const at = ["faults", i, key];
-      const found = whole && item[key] === undefined ? [] : amountsIn(item[key], `${id}.${key}`, at, schema);
+      const found = amountsIn(item[key], `${id}.${key}`, at, schema);
       const main = !Object.hasOwn(envelope, key) && key !== word;
       return main
         ? found.map((amount) => ({ ...amount, also: [word, ...word.split("-")].map((part) => `${id}.${part}`) }))

@@ -67,8 +67,6 @@ export const invariants = doc(
   [{ "at-most-one": "leader", per: "term" }],
 );
 
-export const invariantsAlias = doc(list(), "The former name of invariants. A scenario can use only one of the two keys.");
-
 type Item = z.output<typeof item>;
 
 /** Each shape with the other keys that it takes. */
@@ -96,24 +94,22 @@ export function compileInvariants(
   settles: boolean,
   report: Report,
 ): readonly InvariantShape[] {
-  if (file.invariants !== undefined && file.promises !== undefined) {
-    const message =
-      'expected either "invariants" or its former name "promises", found both; use "invariants" throughout the file and its cases';
-    report(["promises"], "either-or", message, "key");
-  }
-  const key = file.invariants === undefined ? "promises" : "invariants";
   const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
   const { nodeKind, stateRoles = [], profileOf } = worldOf(protocol);
-  return (file[key] ?? []).flatMap((written, i) => {
+  return (file.invariants ?? []).flatMap((written, i) => {
     const error = errorOf(written, nodeKind === "machines" && stateRoles.length === 0, settles, profileOf !== undefined);
     if (error !== undefined) {
-      report([key, i, ...error[0]], "wrong-value", error[1]);
+      report(["invariants", i, ...error[0]], "wrong-value", error[1]);
       return [];
     }
     const shape = written as InvariantShape;
     const name = promiseName(shape);
     if (taken.has(name))
-      report([key, i], "named-twice", `another check is also called "${name}"; remove this one, or give it another name`);
+      report(
+        ["invariants", i],
+        "named-twice",
+        `another check is also called "${name}"; remove this one, or give it another name`,
+      );
     taken.add(name);
     return [shape];
   });

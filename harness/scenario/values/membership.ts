@@ -6,6 +6,7 @@ import { type Catalogue, worldOf } from "../catalogue.ts";
 import type { ReadItem } from "../items.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
+import { isMarkedExplicit } from "../stored/format.ts";
 import { toleratedWord } from "../tolerated.ts";
 
 /** A spare of a program costs the start of a process in every run. */
@@ -81,6 +82,6 @@ function changesByOrders(items: readonly ReadItem[], { orders = {} }: System): b
 
 /** The value of `spare`, with its default for a role whose members change. */
 export function sparesAsked(file: ScenarioFile, protocol: System, changing: Role | undefined): ScenarioFile["spare"] {
-  if (file.spare !== undefined || changing === undefined || file.format !== undefined) return file.spare;
+  if (file.spare !== undefined || changing === undefined || isMarkedExplicit(file)) return file.spare;
   return { [changing.name]: defaultSpares[worldOf(protocol).runs] };
 }

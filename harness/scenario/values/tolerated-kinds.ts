@@ -42,8 +42,8 @@ export function faultKinds(
   const sometimes = { every: percent(15, 40) };
   const rarely = { every: percent(30, 70) };
   const outage = { ...sometimes, for: percent(2, 20) };
-  const restart = { "back-after": percent(0, 15) };
-  const quickRestart = { "back-after": percent(0, 3) };
+  const restart = { for: percent(0, 15) };
+  const quickRestart = { for: percent(0, 3) };
 
   const { runs, nodeKind, goRoles = [], executableRoles = [], hasCompleteServers = false } = worldOf(system);
   const isProtocol = runs === "protocol";
@@ -65,7 +65,7 @@ export function faultKinds(
   const restartsAll = supports.includes("persistence") && volatile.length === 0;
   const onAllDurable = (word: string): Item[] =>
     allDurable.length === 0 ? [] : [{ name: `${word}-all`, [word]: allDurable, ...rarely, ...quickRestart }];
-  const onGo = onRoles(goRoles, "delay-goroutine");
+  const onGo = onRoles(goRoles, "delay-thread");
   const onExecutables = onRoles(executableRoles, "delay-thread");
   const phase = { ...sometimes, for: percent(10, 40) };
   const lag = { threads: "any", extra: percent(1, 15), ...phase };

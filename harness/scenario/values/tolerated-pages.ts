@@ -8,7 +8,7 @@ import type { Item } from "./tolerated-targets.ts";
 type Percent = (min: number, max: number) => string;
 
 /** A reload leaves its tab empty only while the page is fetched. */
-const reloading = { "back-after": "5ms..200ms" };
+const reloading = { for: "5ms..200ms" };
 
 /** Each of these strikes the tab that has just had its moment. It does so once, but the planner repeats it in some runs. */
 function aimedItems(percent: Percent): Item[] {
@@ -28,7 +28,7 @@ function aimedItems(percent: Percent): Item[] {
     aim("terminate", "page-load", { nth: "1..6", delay: "3ms" }, reloading),
     aim("kill", "page-load", { nth: "1..6", delay: "10ms" }, reloading),
     aim("pause", "page-load", { nth: "1..6", delay: "5ms" }, stopping),
-    aim("close", "lock-grant", { nth: "1..3" }, { "back-after": percent(1, 20) }),
+    aim("close", "lock-grant", { nth: "1..3" }, { for: percent(1, 20) }),
     aim("pause", "lock-grant", { nth: "1..3" }, stopping),
     // Any later load could take the lock, and so hide that no open tab does.
     { name: "leave-holder-closed", close: "lock-grant", reopen: false, every: percent(95, 99), ...reloading },
@@ -47,15 +47,15 @@ export function pageItems({ profiles = {}, servers }: Cluster, percent: Percent)
     return [
       { name: named("reload"), terminate: role, ...sometimes, ...reloading },
       { name: named("reload-often"), terminate: role, every: percent(5, 15), ...reloading },
-      { name: named("close"), close: role, ...sometimes, "back-after": percent(1, 25) },
+      { name: named("close"), close: role, ...sometimes, for: percent(1, 25) },
       { name: named("leave-closed"), close: role, reopen: false, every: percent(35, 95), ...reloading },
-      { name: named("crash"), kill: role, between: "handlers", ...sometimes, "back-after": percent(0, 15) },
+      { name: named("crash"), kill: role, between: "handlers", ...sometimes, for: percent(0, 15) },
       { name: named("hide"), hide: role, ...sometimes, for: percent(5, 40) },
       { name: named("go-offline"), offline: role, ...sometimes, for: percent(2, 40) },
     ];
   });
   const ofProfiles = Object.entries(profiles).flatMap(([profile, own]): Item[] => {
-    const once = { every: percent(50, 95), "back-after": percent(1, 10) };
+    const once = { every: percent(50, 95), for: percent(1, 10) };
     return [
       { name: `restart-${profile}`, close: own, ...once },
       { name: `crash-${profile}`, kill: own, between: "handlers", ...once },

@@ -1,6 +1,5 @@
 /** Compiles the key `old`: finds the old system, and checks that it can run beside the new one. */
 
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { Cluster } from "../../faults/fault.ts";
 import { byController, hasController } from "../../faults/servers/containers.ts";
 import { notTested } from "../../text/notes.ts";
@@ -14,6 +13,7 @@ import type { ScenarioFile } from "../schema.ts";
 import { compileEnvironment } from "../servers/environment.ts";
 import { impliedUpgrade } from "../servers/old.ts";
 import { compileArguments } from "../servers/program.ts";
+import { isMarkedExplicit } from "../stored/format.ts";
 import { exportKey } from "../user-files.ts";
 import { compileOptions } from "./options.ts";
 
@@ -56,8 +56,7 @@ export function compileOld(
     ...compileEnvironment(old.env, system, report),
   };
   const hasOtherEnv = JSON.stringify(own) !== JSON.stringify(options);
-  const context = { legacy: legacyOf(file.format ?? latestFormat), hasOtherEnv };
-  const comparison = world.compareVersions?.(system, Object.keys(file.workload)[0]!, context);
+  const comparison = world.compareVersions?.(system, Object.keys(file.workload)[0]!, { hasOtherEnv });
   if (comparison === undefined) return refuse(`${current.name} cannot run in two versions; remove the key`);
   if (typeof comparison === "string") return refuse(comparison);
   const { services = [], migrated = [], notes = [], ...ofPods } = comparison;
@@ -93,7 +92,7 @@ export function readImpliedUpgrade(
   report: Report,
 ): ReadItem[] {
   const has = (word: string): boolean => items.some(({ fault }) => fault.word === word);
-  if (file.old === undefined || file.format !== undefined || has("upgrade")) return [];
+  if (file.old === undefined || isMarkedExplicit(file) || has("upgrade")) return [];
   // IndexedDB cannot go back to a lower version, so a correct page may not survive a rollback.
   const hasPages = Object.keys(cluster.profiles ?? {}).length > 0;
   const implied = impliedUpgrade(withinUs, cluster.servers.length, !has("downgrade") && !hasPages);

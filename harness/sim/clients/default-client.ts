@@ -2,7 +2,6 @@
  * The default client: sends each request to one server, follows redirects, retries if its policy allows, and stops at a timeout.
  */
 
-import type { Legacy } from "../../compat/formats.ts";
 import type { ClientPolicy, Node, NodeId, Request } from "../../protocol.ts";
 import type { AskingContext, Hosts, NodeResponse } from "../contract/client-context.ts";
 
@@ -53,9 +52,8 @@ export class DefaultClient implements Node<NodeResponse> {
     this.ask(this.serverNamedBy(request) ?? this.favourite ?? this.ctx.random.pick(this.servers));
   }
 
-  /** From format 3 on, a last read names the server whose state it is meant to show. */
+  /** A last read names the server whose state it is meant to show. */
   private serverNamedBy({ op }: Request): NodeId | undefined {
-    if ((this.ctx as { readonly legacy?: Legacy }).legacy?.finalRequestsFirst !== false) return undefined;
     return this.servers.find((server) => server === (op as { readonly replica?: unknown } | null)?.replica);
   }
 

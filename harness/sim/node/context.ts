@@ -1,6 +1,5 @@
 /** ctx: records the effects of the running handler, and gives it synchronous access to time, randomness and the disk. */
 
-import { type Legacy, legacyOf } from "../../compat/formats.ts";
 import type { Disk, Labels, Ms, NodeId, Random, Request, RpcOptions } from "../../protocol.ts";
 import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
 import { Ambient } from "../ambient/ambient.ts";
@@ -39,7 +38,6 @@ export interface ContextDependencies extends WaitDependencies {
   /** Whether no fault has begun yet. */
   readonly isCalm: () => boolean;
   readonly lives: Lives | undefined;
-  readonly format: number;
   readonly beginRoute: (client: NodeId) => Route;
   readonly roster?: MachineContext["roster"];
   readonly diskModel: MachineContext["diskModel"];
@@ -313,10 +311,6 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   get recorded(): number {
     return this.handler.effects.count;
-  }
-
-  get legacy(): Legacy {
-    return legacyOf(this.deps.format);
   }
 
   get epochMs(): number {

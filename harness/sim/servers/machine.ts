@@ -1,6 +1,5 @@
 /** The interface between the simulator and the machine of a hosted app, beyond that of a protocol's node. */
 
-import type { Legacy } from "../../compat/formats.ts";
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
 import type { ProcessEnd } from "../../text/exits.ts";
 import type { ContractViolation } from "../contract/violation.ts";
@@ -158,8 +157,6 @@ export interface MachineContext extends Context {
   beginRoute(): Route;
   /** How many effects the running handler has recorded. */
   readonly recorded: number;
-  /** The earlier behaviours that the format of the scenario keeps. */
-  readonly legacy: Legacy;
   /** All servers, the spares last. Unlike `nodes()` of a client, it never changes. */
   readonly servers: readonly NodeId[];
   roleOf(node: NodeId): string;

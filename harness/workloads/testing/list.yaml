@@ -2,7 +2,7 @@ app: ./stores.app.js
 clients: 3
 settle: 500ms
 workload: { records: { operations: 20, within: 1s } }
-faults: [{ kill: store1, at: 600ms, back-after: 50ms }]
+faults: [{ kill: store1, at: 600ms, for: 50ms }]
 check: [replicas-agree]
 cases:
   right: {}

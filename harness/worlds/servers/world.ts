@@ -31,6 +31,8 @@ export interface ServerWorld {
   profileOf?(server: { readonly id: string; readonly role: string }): string | undefined;
   /** The servers that run containers. */
   readonly containers?: ReadonlyMap<string, ContainerTraits> | undefined;
+  /** Whether it has the containers of a compose file or of roles with `image`, which may have health checks. Pods have probes instead. */
+  readonly hasDockerContainers?: boolean;
   /** See `unharmed` of Cluster in faults/fault.ts. */
   readonly unharmed?: readonly string[] | undefined;
   /** See `relays` of Cluster in faults/fault.ts. */

@@ -28,8 +28,6 @@ export interface VersionChange {
 
 /** What a rollout must know of the containers of a run. */
 export interface RolloutRules {
-  /** That of a step which states none, in µs. Default: each server's own. */
-  readonly graceUs?: number | undefined;
   /** The servers whose start includes the delays of probes. They may take twice as long as the whole system did, beyond the usual time. */
   readonly slowStarters?: readonly NodeId[];
   /** How long a controller may wait for a pod to stop, and for `minReadySeconds`, in µs. */
@@ -278,7 +276,7 @@ export class Rollouts implements Versions {
     const { cluster } = this;
     if (this.deployment === undefined) then(cluster.crash(step.id, node));
     else if (cluster.isTerminating(node)) cluster.later(pollUs, () => this.stop(step, node, then));
-    else if (!cluster.terminate(step.id, node, step.graceUs ?? this.rules.graceUs, then)) then(false);
+    else if (!cluster.terminate(step.id, node, step.graceUs, then)) then(false);
   }
 
   private change({ id, to }: Step, node: NodeId): void {

@@ -2,9 +2,7 @@
 
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
 import type { RunDriver, Script } from "../../check/checkers/reruns.ts";
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { Cluster } from "../../sim/index.ts";
-import { usualGraceUs } from "../../sim/model/fault-target.ts";
 import { mixedGoal } from "../../sim/model/rollout.ts";
 import type { Plan, Scenario } from "../scenario.ts";
 import type { Setup } from "../world.ts";
@@ -15,7 +13,7 @@ const stepUs = 1_000;
 
 /** Gives the cluster its versions. Undefined for a scenario without `old`. */
 export function attachRollouts(
-  { scenario, faults, protocol, format = latestFormat }: Setup,
+  { scenario, faults, protocol }: Setup,
   plan: Plan,
   cluster: Cluster,
   deployment?: Deployment,
@@ -25,7 +23,6 @@ export function attachRollouts(
   const hasOtherFaults = (): boolean => others.some(({ id }) => cluster.firstEffectsUs.has(id));
   const containers = [...(protocol.world?.containers ?? [])];
   const rollouts = new Rollouts(cluster, scenario.old, deployment, hasOtherFaults, {
-    graceUs: legacyOf(format).fixedGrace ? usualGraceUs : undefined,
     longestWaitUs: Math.max(0, ...containers.map(([, one]) => one.longestStopUs + (one.minReadyUs ?? 0))),
     slowStarters: containers.flatMap(([node, { isReplacedAtStop }]) => (isReplacedAtStop ? node : [])),
   });

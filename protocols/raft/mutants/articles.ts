@@ -67,7 +67,6 @@ export const articleMutants: readonly Mutant[] = [
       Article,
       articles,
     ),
-    aliases: ["seed-article"],
   },
   {
     ...defineMutant(
@@ -77,6 +76,5 @@ export const articleMutants: readonly Mutant[] = [
       SecondArticle,
       articles,
     ),
-    aliases: ["seed-article-2"],
   },
 ];

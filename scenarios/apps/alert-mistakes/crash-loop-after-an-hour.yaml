@@ -3,7 +3,7 @@ app: ../shop/shop.app.ts
 clients: 2
 workload: { requests: { operations: 20, within: 72m } }
 observe: { scrape: { role: api, every: 1m }, rules: ./crash-loop-after-an-hour.yml }
-faults: [{ name: loop, kill: api, every: 3m..4m, back-after: 10s }]
+faults: [{ name: loop, kill: api, every: 3m..4m, for: 10s }]
 cases:
   mistake:
     alerts: { CrashLooping: { when: { fault: loop, for: 10m }, fires-within: 20m } }

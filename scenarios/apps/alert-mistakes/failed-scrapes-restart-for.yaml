@@ -4,8 +4,8 @@ clients: 2
 workload: { requests: { operations: 60, within: 13m } }
 observe: { scrape: { role: api, every: 15s }, rules: ./failed-scrapes-restart-for.yml }
 faults:
-  - { name: outage, kill: store, at: 1m..2m, back-after: 11m }
-  - { kill: api, every: 2m..3m, back-after: 30s }
+  - { name: outage, kill: store, at: 1m..2m, for: 11m }
+  - { kill: api, every: 2m..3m, for: 30s }
 cases:
   mistake:
     alerts: { StoreUnreachable: { when: { fault: outage, for: 5m }, fires-within: 8m } }

@@ -3,7 +3,7 @@ app: ../shop/shop.app.ts
 clients: 2
 workload: { requests: { operations: 80, within: 8m } }
 observe: { scrape: { role: api, every: 30s }, rules: ./value-in-a-label.yml }
-faults: [{ kill: store, at: 2m..150s, back-after: 5m }]
+faults: [{ kill: store, at: 2m..150s, for: 5m }]
 cases:
   mistake:
     alerts: { ManyErrors: { when: errors above 5% for 2m, fires-within: 5m } }

@@ -3,7 +3,7 @@ app: ../shop/shop.app.ts
 clients: 2
 workload: { requests: { operations: 100, within: 15m } }
 observe: { scrape: { role: api, every: 30s }, rules: ./window-after-a-restart.yml }
-faults: [{ kill: monitor, at: 7m..8m, back-after: 5m }]
+faults: [{ kill: monitor, at: 7m..8m, for: 5m }]
 cases:
   mistake:
     alerts: { FewOrders: silent }

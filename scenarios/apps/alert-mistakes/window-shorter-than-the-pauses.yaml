@@ -3,7 +3,7 @@ app: ../shop/shop.app.ts
 clients: 2
 workload: { requests: { operations: 20, within: 130m } }
 observe: { scrape: { role: api, every: 2m }, rules: ./window-shorter-than-the-pauses.yml }
-faults: [{ name: outage, kill: store, at: 20m..28m, back-after: 65m..70m }]
+faults: [{ name: outage, kill: store, at: 20m..28m, for: 65m..70m }]
 cases:
   mistake:
     alerts: { ExportsFail: { when: { fault: outage, for: 30m }, fires-within: 45m, clears-within: 40m } }

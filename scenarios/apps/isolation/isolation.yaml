@@ -22,5 +22,5 @@ cases:
   serializable-through-power-cuts:
     env: { LEVEL: serializable }
     check: [strict-serializable]
-    faults: [{ power-cut: db, at: 40ms..90ms, back-after: 20ms }]
+    faults: [{ power-cut: db, at: 40ms..90ms, for: 20ms }]
     runs: 3

@@ -3,7 +3,7 @@ app: ./orders.app.ts
 clients: 1
 workload: { ./orders.workload.ts: { operations: 8, within: 1s } }
 faults:
-  - { kill: shop, after: { sql: COMMIT }, back-after: 50ms }
+  - { kill: shop, after: { sql: COMMIT }, for: 50ms }
 runs: 10
 cases:
   outbox: { env: { OUTBOX: "yes" } }

@@ -2,7 +2,7 @@ description: a primary with a volume but no append-only file restarts empty afte
 kubernetes: { chart: ./chart, install: docker pull redis:7 }
 connect: redis://store
 faults:
-  - { kill: store-0, at: 3s, back-after: 100ms }
+  - { kill: store-0, at: 3s, for: 100ms }
 runs: 1
 cases:
   default:

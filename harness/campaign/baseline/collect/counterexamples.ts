@@ -1,6 +1,5 @@
 /** Replays the counterexamples of a baseline on the current code, and compares the stories of failures with theirs. */
 
-import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import { type Fingerprint, missingShare, type Recurrence } from "../../../run/failure/fingerprint.ts";
 import { exitCause, qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
 import { sameKind } from "../../../run/failure/shrink/search.ts";
@@ -128,8 +127,8 @@ export class Comparer {
 
   /** Up to format 5, the same death of a server may have violated another check, such as liveness. */
   private async isReclassified(example: Example, { scenario: explicit, violation }: Failure): Promise<boolean> {
-    if (exitCause(violation) === undefined || !legacyOf(Number(example.run["format"])).unjudgedExits) return false;
-    const scenario = this.load({ ...example, run: { ...example.run, format: latestFormat } }, explicit.start);
+    if (exitCause(violation) === undefined || Number(example.run["format"]) > 5) return false;
+    const scenario = this.load(example, explicit.start);
     if ("error" in scenario) return false;
     return sameKind((await this.runner.seed(scenario, scenario.explicit!.seed))?.violation, violation);
   }

@@ -11,7 +11,7 @@ const catalogue = { protocols, workloads, faults };
 const text = `protocol: raft
 nodes: 3
 workload: { key-value: { operations: 6, within: 2s } }
-faults: [{ crash: leader, every: 500ms..900ms, back-after: 5ms..50ms }]
+faults: [{ crash: leader, every: 500ms..900ms, for: 5ms..50ms }]
 strategy: random
 check: [linearizable]
 `;

@@ -38,9 +38,7 @@ const longestConfirming = 3;
  * Tries `tried` seeds from `baseSeed`, and goes on until `fresh` seeds in a row have broken no candidate: where one fell late, others that
  * hold only by luck are likely. It yields after each run, as a run of an app needs a macrotask of its own.
  */
-export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh: number): Generator<void, Suggested> {
-  // As in a scenario with an `eventually`, so that none is suggested which only the final requests fulfil.
-  const prepared: Prepared = { ...given, format: given.scenario.format ?? 3 };
+export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fresh: number): Generator<void, Suggested> {
   const durability = new Durability();
   const runWith = (seed: number, more: readonly Invariant[]): Run => {
     if (prepared.world.policy.hasProcesses) return runOnce(withInvariants(prepared, more), seed);

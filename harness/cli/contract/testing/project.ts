@@ -21,7 +21,7 @@ function scenarioOf({ system, plan, workload = "key-value", fault = "kill" }: Ki
     ...system,
     clients: 1,
     workload: { [workload]: { operations: 20, within: "2s", keys: 3, mix: { read: 1, write: 1 } } },
-    faults: [{ [fault]: "any", at: "1s", "back-after": "50ms" }],
+    faults: [{ [fault]: "any", at: "1s", for: "50ms" }],
     strategy: "random",
     runs: 2,
   });

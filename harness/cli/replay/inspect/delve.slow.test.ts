@@ -22,7 +22,7 @@ write(
   "store.yaml",
   "app: ./store.app.ts",
   "workload: { lin-kv: { operations: 20, within: 1s, keys: 1, mix: { read: 1, write: 1, cas: 0 } } }",
-  "faults: [{ kill: store, at: 500ms, back-after: 200ms }]",
+  "faults: [{ kill: store, at: 500ms, for: 200ms }]",
   "strategy: random",
 );
 write(

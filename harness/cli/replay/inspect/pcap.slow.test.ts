@@ -88,7 +88,7 @@ describe.skipIf(lacks("tshark"))("replay --pcap", () => {
       "s.yaml",
       "app: ./redis.app.ts",
       "workload: { set-full: { operations: 40, within: 2s } }",
-      "faults: [{ partition: redis, at: 200ms, for: 300ms }, { power-cut: redis, at: 1s, back-after: 100ms }]",
+      "faults: [{ partition: redis, at: 200ms, for: 300ms }, { power-cut: redis, at: 1s, for: 100ms }]",
     );
     const whole = await capture();
     const commands = rowsOf(whole, "resp").filter(
@@ -108,7 +108,7 @@ describe.skipIf(lacks("tshark"))("replay --pcap", () => {
       "s.yaml",
       `app: ${root}/harness/dev/testing/fixtures/clients/postgres.app.ts`,
       "workload: { records: { operations: 20, within: 1s } }",
-      "faults: [{ partition: db2, at: 200ms, for: 300ms }, { power-cut: db1, at: 700ms, back-after: 100ms }]",
+      "faults: [{ partition: db2, at: 200ms, for: 300ms }, { power-cut: db1, at: 700ms, for: 100ms }]",
     );
     const rows = await capture();
     const queries = rowsOf(rows, "pgsql").map(({ from, query }) => `${from} ${query}`);

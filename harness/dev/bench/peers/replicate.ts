@@ -123,6 +123,6 @@ workload:
 network: { latency: 1ms..5ms, loss: 1% }
 faults:
   - { partition: follower1, at: 1s..3s, for: 1s..2s }
-  - { crash: follower2, at: 4s..6s, back-after: 200ms..1s }
+  - { crash: follower2, at: 4s..6s, for: 200ms..1s }
 check: [${judged ? "linearizable, invariants" : "nothing"}]
 `;

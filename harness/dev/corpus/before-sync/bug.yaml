@@ -12,7 +12,7 @@ aimed:
   extends: store.yaml
   env: { STORE: one-file }
   strategy: random
-  faults: [{ power-cut: db, between: persists, every: 30ms..50ms, back-after: 1ms }]
+  faults: [{ power-cut: db, between: persists, every: 30ms..50ms, for: 1ms }]
   runs: 40
 symptom: '^records-kept: lost'
 story: ['/data/records']

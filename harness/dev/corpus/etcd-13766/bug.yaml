@@ -13,7 +13,7 @@ aimed:
   extends: etcd.yaml
   app: ./no-maintenance.app.ts
   workload: { lin-kv: { operations: 60, within: 3s, keys: 2 } }
-  faults: [{ delay-goroutine: etcd1, lines: ["mvcc/kvstore_txn.go:79"], extra: 300ms, inside: kill, at: 1s, for: 1s }]
+  faults: [{ delay-thread: etcd1, lines: ["mvcc/kvstore_txn.go:79"], extra: 300ms, inside: kill, at: 1s, for: 1s }]
   runs: 50
 symptom: '^(only-grows|agree|linearizable)'
 story: ['loses power|is killed']

@@ -12,7 +12,7 @@ aimed:
   extends: engine.yaml
   workload: { records: { operations: 40, within: 1s } }
   strategy: random
-  faults: [{ full-disk: db, at: 100ms, for: 500ms }, { kill: db, at: 800ms, back-after: 10ms }]
+  faults: [{ full-disk: db, at: 100ms, for: 500ms }, { kill: db, at: 800ms, for: 10ms }]
   runs: 100
 symptom: '^records-kept: lost'
 story: ['\.jnl, because the disk is full']

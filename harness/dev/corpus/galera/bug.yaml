@@ -15,7 +15,7 @@ aimed:
   app: ./galera.app.ts
   start: first
   workload: { records: { operations: 5, within: 1s } }
-  faults: [{ power-cut: db3, at: 500ms, back-after: 100ms }]
+  faults: [{ power-cut: db3, at: 500ms, for: 100ms }]
   runs: 5
 symptom: '^starts'
 evidence: 'rsync\S* wrote'

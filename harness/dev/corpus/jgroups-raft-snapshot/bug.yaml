@@ -13,7 +13,7 @@ aimed:
   env: { MAX_LOG_SIZE: "40" }
   workload: { records: { operations: 60, within: 1s } }
   faults:
-    - { kill: any, before: { step: "raft: write state_snapshot.raft after create state_snapshot.raft" }, back-after: 100ms }
+    - { kill: any, before: { step: "raft: write state_snapshot.raft after create state_snapshot.raft" }, for: 100ms }
   runs: 20
 symptom: '^starts'
 evidence: 'ByteArrayDataInputStream\.readInt'

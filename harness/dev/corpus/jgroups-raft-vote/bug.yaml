@@ -11,7 +11,7 @@ aimed:
   app: ./records.app.ts
   start: first
   workload: { records: { operations: 5, within: 1s } }
-  faults: [{ power-cut: all, at: 500ms, back-after: 100ms }]
+  faults: [{ power-cut: all, at: 500ms, for: 100ms }]
   runs: 10
 symptom: '^starts'
 evidence: '"main" java\.io\.EOFException'

@@ -14,7 +14,7 @@ aimed:
   env: { STORE: segments }
   check: [records-prefix]
   workload: { records: { operations: 50, within: 1s } }
-  faults: [{ power-cut: db, at: 700ms, back-after: 10ms }]
+  faults: [{ power-cut: db, at: 700ms, for: 10ms }]
   runs: 20
 symptom: '^records-prefix'
 story: ['\.log']

@@ -14,7 +14,7 @@ aimed:
   app: ./meilisearch.app.ts
   start: first
   workload: { records: { operations: 10, within: 1s } }
-  faults: [{ power-cut: search, at: 100ms..1s, back-after: 10ms }]
+  faults: [{ power-cut: search, at: 100ms..1s, for: 10ms }]
   runs: 40
 symptom: 'Version file is corrupted'
 story: ['VERSION']

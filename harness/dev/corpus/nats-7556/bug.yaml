@@ -13,9 +13,9 @@ aimed:
   supports: [persistence, damaged-files]
   workload: { records: { operations: 20, within: 110s } }
   faults:
-    - { terminate: nats1, at: 8s, back-after: 100ms }
-    - { kill: nats2, at: 10s, back-after: 10ms }
-    - { kill: nats3, at: 10s, back-after: 85s }
+    - { terminate: nats1, at: 8s, for: 100ms }
+    - { kill: nats2, at: 10s, for: 10ms }
+    - { kill: nats3, at: 10s, for: 85s }
     - { bit-rot: nats1, record: _meta_/snapshots/snap, how: flip, restart: true, at: 25s }
     - { pause: nats2, at: 27s, for: 10s }
   strategy: random

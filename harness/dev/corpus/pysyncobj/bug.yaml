@@ -14,10 +14,10 @@ aimed:
   faults:
     - { pause: leader, at: 100ms, for: 800ms }
     - { pause: leader, at: 1200ms, for: 800ms }
-    - { kill: [py1, py2], at: 2500ms, back-after: 10ms }
-    - { kill: py3, at: 2500ms, back-after: 2s }
-    - { kill: py1, at: 4500ms, back-after: 10ms }
-    - { kill: py2, at: 4500ms, back-after: 3s }
+    - { kill: [py1, py2], at: 2500ms, for: 10ms }
+    - { kill: py3, at: 2500ms, for: 2s }
+    - { kill: py1, at: 4500ms, for: 10ms }
+    - { kill: py2, at: 4500ms, for: 3s }
   strategy: random
   runs: 10
 symptom: 'was acknowledged, but .* lacks it'

@@ -14,7 +14,7 @@ aimed:
   env: { STORE: pages, WORKLOAD: register }
   workload: { register: { operations: 100, within: 4s, mix: { write: 1 } } }
   strategy: random
-  faults: [{ power-cut: db, between: persists, every: 30ms..50ms, back-after: 1ms }]
+  faults: [{ power-cut: db, between: persists, every: 30ms..50ms, for: 1ms }]
   runs: 40
 symptom: 'the root page is corrupt'
 story: ['loses power', '/data/db']

@@ -15,7 +15,7 @@ aimed:
   description: Valkey Cluster survives a kill while slots migrate
   app: ./cluster.app.ts
   workload: { register: { operations: 20, within: 1s, mix: { read: 1, write: 1 } } }
-  faults: [{ kill: any, when: { fact: paused, nth: 1..3 }, back-after: 100ms }]
+  faults: [{ kill: any, when: { fact: paused, nth: 1..3 }, for: 100ms }]
   check: [invariants]
   runs: 40
 symptom: 'server\.c:3604|SIG(ABRT|SEGV)'

@@ -15,8 +15,8 @@ aimed:
   workload: { records: { operations: 60, within: 6s } }
   faults:
     - { partition: zk1, clients: keep, at: 500ms, for: 1s }
-    - { kill: zk2, when: { write: any, by: zk1, from: 1500ms }, back-after: 1200ms }
-    - { kill: zk3, when: { write: any, by: zk1, from: 1500ms, delay: 1s }, back-after: 4s }
+    - { kill: zk2, when: { write: any, by: zk1, from: 1500ms }, for: 1200ms }
+    - { kill: zk3, when: { write: any, by: zk1, from: 1500ms, delay: 1s }, for: 4s }
   strategy: random
   runs: 5
 symptom: 'was acknowledged, but .* lacks it'

@@ -14,8 +14,8 @@ aimed:
   clients: 2
   workload: { records: { operations: 60, within: 2s } }
   faults:
-    - { kill: zk1, after: { write: /data/version-2/log.100000001, by: zk1, nth: 2..6 }, back-after: 50ms }
-    - { power-cut: zk1, at: 2s, back-after: 100ms }
+    - { kill: zk1, after: { write: /data/version-2/log.100000001, by: zk1, nth: 2..6 }, for: 50ms }
+    - { power-cut: zk1, at: 2s, for: 100ms }
   runs: 10
 symptom: '^starts'
 evidence: 'Committed proposal cached out of order'

@@ -12,7 +12,7 @@ aimed:
   start: first
   clients: 2
   workload: { records: { operations: 20, within: 1s } }
-  faults: [{ power-cut: all, at: 500ms..1s, back-after: 100ms }]
+  faults: [{ power-cut: all, at: 500ms..1s, for: 100ms }]
   runs: 10
 symptom: '^starts'
 evidence: 'No snapshot found'

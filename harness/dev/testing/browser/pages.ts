@@ -94,7 +94,7 @@ workload: { key-value: { operations: 2, within: 3s } }
 faults:
   - { add-server: n4, at: 1s }
   - { remove-server: n3, at: 1500ms }
-  - { crash: n2, at: 2s, back-after: 300ms }
+  - { crash: n2, at: 2s, for: 300ms }
 `;
 
 /** An operation that takes 5 ms, as two lines of a history. */
@@ -129,7 +129,7 @@ clients: 3
 workload: { key-value: { operations: 400, within: 8s, keys: 3 } }
 faults:
   - { partition: leader, at: 2s..3s, for: 1s..2s }
-  - { crash: any, at: 5s..6s, back-after: 500ms..1s }
+  - { crash: any, at: 5s..6s, for: 500ms..1s }
 settle: 3s
 runs: 5
 `;

@@ -27,7 +27,7 @@ export const recoveries: CorpusApp = {
   seeds: 4,
   build: () => ({
     settings: 'budget: 10, stale-for: 20s, exempt: ["POST /tours"]',
-    scenario: "faults: [{ kill: api, every: 300ms..500ms, back-after: 50ms }]",
+    scenario: "faults: [{ kill: api, every: 300ms..500ms, for: 50ms }]",
     operations: { "POST /letters": null, "POST /tours": null },
     server: `${sqlite(`CREATE TABLE IF NOT EXISTS outbox (id INTEGER PRIMARY KEY, deliveries DEFAULT 0, leased_until DEFAULT 0, sent DEFAULT 0);
         CREATE TABLE IF NOT EXISTS tours (id INTEGER PRIMARY KEY, stage DEFAULT 'started');

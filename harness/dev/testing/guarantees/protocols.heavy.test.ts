@@ -71,7 +71,7 @@ it("leaves out only the faults that are meant to break a guarantee, or that do n
   const needMore = ["add-server", "remove-others", "remove-server", "replace-server", "operate", "upgrade", "downgrade"];
   const ofOthers = [
     "close",
-    "delay-goroutine",
+    "delay-thread",
     "delay-thread",
     "fail-over",
     "hide",

@@ -41,7 +41,7 @@ setInterval(() => {}, 1000);
 const lostCounts = `app: ./apps/counter/counter.app.ts
 clients: 2
 workload: { counter: { operations: 6, within: 1500ms } }
-faults: [{ power-cut: api, every: 300ms..1s, back-after: 50ms..200ms }]
+faults: [{ power-cut: api, every: 300ms..1s, for: 50ms..200ms }]
 runs: 5
 `;
 

@@ -116,9 +116,7 @@ describe("faults", () => {
       parallel_driver_a: ": >/data/$$; sync; /bin/true; rm /data/$$; sync",
       eventually_b: `cd /data; [ "$(echo *)" = "*" ] || ${met}`,
     });
-    const faults = [
-      { [fault]: "tester", at: "1s..9s", "back-after": "10ms", ...(fault !== "terminate" && { between: "handlers" }) },
-    ];
+    const faults = [{ [fault]: "tester", at: "1s..9s", for: "10ms", ...(fault !== "terminate" && { between: "handlers" }) }];
     await expectResult(check({ tester }, { commands: { within: "10s" }, faults, runs: 18, reach: ["a driver is killed"] }), 0);
   });
 

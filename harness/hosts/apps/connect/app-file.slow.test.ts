@@ -24,12 +24,12 @@ function runApp(fields: string, ...scenario: string[]) {
 const counter = "workload: { counter: { operations: 10, within: 1s } }";
 
 it("has a default workload, which goes to the role that the string names", async () => {
-  const found = await runApp('connect: "redis://cache"', "faults: [{ kill: cache, at: 3s, back-after: 10ms }]");
+  const found = await runApp('connect: "redis://cache"', "faults: [{ kill: cache, at: 3s, for: 10ms }]");
   expect(found.said).toMatch(/converges is violated.*read cache/);
 });
 
 it("names the weaker check only for lost writes", async () => {
-  const lost = await runApp('connect: "redis://cache"', "faults: [{ kill: cache, at: 3s, back-after: 10ms }]");
+  const lost = await runApp('connect: "redis://cache"', "faults: [{ kill: cache, at: 3s, for: 10ms }]");
   expect(lost.said).toContain("check: [replicas-agree]");
   const down = await runApp(
     'connect: "redis://cache"',

@@ -88,15 +88,12 @@ describe("a setup", () => {
     expect((await run(scenario, "--runs", "1", "--workers", "1")).said).toContain("the second migration fails");
   });
 
-  it.each([
-    [6, "has ended after it used the system call io_setup"],
-    [7, "exits with code 4"],
-  ])("has the kernel of a counterexample with format %i", async (format, expected) => {
+  it("has today's kernel in a counterexample of an earlier format", async () => {
     // It exits with the error of io_setup, or else with 4.
     const args = JSON.stringify(["-e", '$id = "\\0" x 8; exit(syscall(206, 1, $id) < 0 ? $! : 4)']);
-    const explicit = [`format: ${format}`, "seed: 1", "heal: 1s", "plan: [{ id: o1, client: c1, at: 1ms, f: read }]"];
+    const explicit = ["format: 6", "seed: 1", "heal: 1s", "plan: [{ id: o1, client: c1, at: 1ms, f: read }]"];
     const { said } = await run(scenarioOf(`${usual}, setup: { executable: "perl", args: ${args} }`, explicit));
-    expect(said).toContain(expected);
+    expect(said).toContain("exits with code 4");
   });
 
   it("that fails leaves no verdict, and its last lines are shown", async () => {
@@ -151,7 +148,7 @@ describe("a wrong app file", () => {
 
 it("a kill never falls between two stores into a mapped file", async () => {
   const roles = `${configured} }, journal: { executable: "./build/hosting", args: ["append-mapped"]`;
-  const scenario = scenarioOf(roles, ["faults: [{ kill: journal, between: persists, every: 10ms..30ms, back-after: 1ms }]"]);
+  const scenario = scenarioOf(roles, ["faults: [{ kill: journal, between: persists, every: 10ms..30ms, for: 1ms }]"]);
   await start("replay", scenario, "--seed", "2").ended;
   const log = read("reports/db-2.replay/run.log");
   expect(log.match(/"consistent"/g)!.length).toBeGreaterThan(5);

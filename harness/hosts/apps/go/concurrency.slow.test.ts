@@ -42,7 +42,7 @@ describe.skipIf(unsupportedPlatform() !== undefined)("a Go server", () => {
     write("ids.app.ts", appWith('ids: { go: "./server" }', operate));
     const scenario = ["app: ./ids.app.ts", "workload: { unique-ids: { operations: 20, within: 100ms } }", "runs: 3"];
     const delayAt = (lines: string): string =>
-      `faults: [{ delay-goroutine: all, lines: [${lines}], extra: 20ms, at: 0s, for: 200ms }]`;
+      `faults: [{ delay-thread: all, lines: [${lines}], extra: 20ms, at: 0s, for: 200ms }]`;
 
     const wrong = await run(write("wrong.yaml", ...scenario, delayAt("database/ids.go:9")), "--bail", "--shrink", "none");
     expect(wrong.said).toMatch(/unique is violated.*at database\/ids\.go:9, before a system call/);

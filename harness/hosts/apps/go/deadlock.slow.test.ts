@@ -41,7 +41,7 @@ it.skipIf(unsupportedPlatform() !== undefined)("shows the delay and the cycle, w
     "kv.yaml",
     "app: ./kv.app.ts",
     "workload: { register: { operations: 20, within: 200ms, mix: { read: 1, write: 1, cas: 0 } } }",
-    "faults: [{ delay-goroutine: all, lines: [main.go:6], extra: 50ms, at: 0s, for: 300ms }]",
+    "faults: [{ delay-thread: all, lines: [main.go:6], extra: 50ms, at: 0s, for: 300ms }]",
     "settle: 2s",
   );
   const { said } = await run("kv.yaml", "--runs", "5", "--bail", "--shrink", "none");
@@ -66,7 +66,7 @@ it.skipIf(unsupportedPlatform() !== undefined)("warns of a listed line at which 
     "kv.yaml",
     "app: ./kv.app.ts",
     "workload: { echo: { operations: 20, within: 200ms } }",
-    "faults: [{ delay-goroutine: all, lines: [main.go:6, main.go:1], extra: 5ms, at: 0s, for: 300ms }]",
+    "faults: [{ delay-thread: all, lines: [main.go:6, main.go:1], extra: 5ms, at: 0s, for: 300ms }]",
   );
   const { said } = await run("kv.yaml", "--runs", "2");
   expect(said).toMatch(/no goroutine was delayed at main\.go:1; each/);

@@ -37,7 +37,7 @@ const scenario = [
   "app: ./ids.app.ts",
   "clients: 1",
   "workload: { unique-ids: { operations: 6, within: 600ms } }",
-  "faults: [{ power-cut: ids, at: 300ms, back-after: 10ms }]",
+  "faults: [{ power-cut: ids, at: 300ms, for: 10ms }]",
 ];
 const sentence = /needs\s+a\s+power\s+cut\s+soon\s+after\s+the\s+first\s+start/;
 

@@ -74,7 +74,7 @@ it("every fault of the network, the process, the clock and the disk has an effec
     "lost-sync: store1, beyond: true }, { power-cut: store1, at: 600ms, for: 10ms",
     "torn-write: store1, beyond: true }, { lost-sync: store1, beyond: true }, { power-cut: store1, at: 600ms, for: 10ms",
     "bit-rot: store1, beyond: true, at: 500ms }, { power-cut: store1, at: 600ms, for: 10ms",
-    "old-disk: store1, beyond: true, at: 600ms, back-after: 10ms, age: 400ms",
+    "old-disk: store1, beyond: true, at: 600ms, for: 10ms, age: 400ms",
   ];
   const nameOf = (fault: string): string => fault.split(":")[0]!;
   const cases = faults.map((fault) => `  ${nameOf(fault)}: { faults: [{ ${fault} }] }`);

@@ -5,7 +5,6 @@ import { withRemarks } from "../../machine/activity.ts";
 import { starts } from "../../machine/restart-invariant.ts";
 import { confirmedPartOf } from "./control.ts";
 import { describeServers, type Grouping, groupByProgram } from "./description.ts";
-import { commonHealth, groupByName } from "./legacy/format-7.ts";
 import { Recovery, type RecoverySetup } from "./recovery.ts";
 import { FakeCluster, FakeServer, second } from "./testing/fakes.ts";
 import { watchCluster } from "./watch.ts";
@@ -94,12 +93,9 @@ describe("recovery", () => {
     expect(recover(healthOf(server(true, false)), server()).stop?.sentence).toContain("does not run db 2 times");
   });
 
-  it.each([
-    [8, "n1"],
-    [7, undefined],
-  ] as const)("requires a port that a run of format %i has never opened: %s", (format, id) => {
-    const { blamed } = recover(healthOf(three([7000, 9100])), three([7000, 9200]), undefined, { format });
-    expect(blamed?.hasOtherPort === true ? blamed.id : undefined).toBe(id);
+  it("requires a port that the run has never opened", () => {
+    const { blamed } = recover(healthOf(three([7000, 9100])), three([7000, 9200]));
+    expect(blamed?.hasOtherPort === true ? blamed.id : undefined).toBe("n1");
   });
 });
 
@@ -121,11 +117,6 @@ describe("the leader's port", () => {
 
   it("may not move to a server that runs another", () => {
     expect(recover(healthOf(cluster("primary", "proxy")), afterFailover("proxy")).blamed?.id).toBe("primary");
-  });
-
-  it("may not move to another role in format 7", () => {
-    const healthy = healthOf(cluster("primary"), groupByName({ servers: cluster("primary") }));
-    expect(recover(healthy, afterFailover()).blamed?.id).toBe("primary");
   });
 });
 
@@ -167,17 +158,6 @@ describe("a control run", () => {
     const healthy = healthOf(withPorts([7000, 1, 4], [7000, 2], [7000, 3]));
     const confirmed = confirmedPartOf(healthy, new FakeCluster(), withPorts([2], [7000, 2], [7000, 3, 4]), watch);
     expect(required(confirmed).sort()).toEqual(["listen on port 3", "listen on port 4", "listen on port 7000"]);
-  });
-
-  it("of format 7 keeps of two descriptions only what both have", () => {
-    const described = (counts: Record<string, number>) => ({
-      groups: { db: { size: 3, counts, roles: [] } },
-      roles: {},
-      startUs: 0,
-    });
-    expect(commonHealth(described({ a: 3, b: 1, c: 2 }), described({ a: 2, b: 3, d: 1 }))).toEqual(
-      described({ a: 2, b: 1, c: 0 }),
-    );
   });
 });
 

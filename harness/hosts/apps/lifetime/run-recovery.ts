@@ -4,7 +4,7 @@ import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/servers/health.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
-import { hasLongWatch, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/servers/long-watch.ts";
+import { longWatchUs, sendFinalRequestsAgain } from "../../../worlds/servers/long-watch.ts";
 import { awaitValues, proveRoundTrip } from "../../../worlds/servers/service-requests/values.ts";
 import { findCalmFailures } from "../../../worlds/servers/service-requests/without-faults.ts";
 import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
@@ -37,8 +37,6 @@ export interface Boot {
 
 /** What the world adds to the setup of each run. */
 export interface RecoveryOptions {
-  /** The seed of the run's randomness. */
-  readonly seed?: number;
   /** For the purpose `control`. */
   readonly control?: Control;
   /** Called when the run has waited for its servers. */
@@ -246,8 +244,8 @@ export class RunRecovery {
       stability.starts > 1 && machine.executable !== undefined ? id : [],
     );
     if (restarted.length === 0) return void recovery.awaitServers(undefined);
-    const { seed } = setup;
-    const isLong = seed !== undefined && hasLongWatch(setup, seed) && !this.run.hasViolation();
+    const { choices } = this.run;
+    const isLong = choices.watch === "long" && !this.run.hasViolation();
     this.undisturbedUs = this.measureUndisturbedUs();
     const usualEvents = Math.max(lastEvents.min, cluster.events * lastEvents.share);
     const leftUs = longWatchUs - this.undisturbedUs;
@@ -256,7 +254,7 @@ export class RunRecovery {
     const maxEvents = isCovered ? Math.min(usualEvents, describingEvents) : usualEvents;
     const forUs = Math.max(0, watchUs - this.undisturbedUs);
     recovery.awaitServers({ forUs, maxEvents, minUs: isLong ? leftUs : 0 });
-    return isLong && !isEndStillJudged(setup, cluster, seed) ? this.sendLateRequests(restarted) : undefined;
+    return isLong && !isEndStillJudged(setup, cluster, choices) ? this.sendLateRequests(restarted) : undefined;
   }
 
   /** A server may begin to hang or to fail long after its restart. A client that gets no response then becomes the run's result. */

@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { policies } from "../../../worlds/policy.ts";
 import type { World } from "../../../worlds/world.ts";
+import { PodPlatform } from "../../containers/kubernetes/platform.ts";
 import type { BundledApp } from "../bundled-app.ts";
 import { codeMapsOf } from "../go/coverage.ts";
 import type { HostedNativeRole } from "../hosted-app.ts";
@@ -23,6 +24,7 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
     policy: { ...policy, hasGoroutines: roles.some(({ go }) => go), sharesBoots: !app.nativePrograms.some(({ go }) => go) },
     nodeNames: new Map(roles.flatMap(({ name, names }) => (names ? [[name, names]] : []))),
     containers: app.platform?.traits,
+    hasDockerContainers: app.hasContainers && !(app.platform instanceof PodPlatform),
     unharmed: app.platform?.unharmed,
     relays: app.platform?.relays,
     allowedFaults: app.platform?.allowedFaults,

@@ -39,7 +39,7 @@ const runWith = (env: string) =>
       "app: ./store.app.ts",
       `env: ${env}`,
       "workload: { register: { operations: 10, within: 1s, mix: { read: 1, write: 1 } } }",
-      "faults: [{ kill: store2, at: 900ms, back-after: 1s }]",
+      "faults: [{ kill: store2, at: 900ms, for: 1s }]",
       "strategy: random",
       "settle: 500ms",
     ),

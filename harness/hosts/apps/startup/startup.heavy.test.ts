@@ -57,7 +57,7 @@ describe("an app that listens only after two seconds", () => {
   });
 
   it("is told the format of a counterexample of an app", async () => {
-    await expect(run(`${api}, ${operate}`, server(0), `${generated}heal: 1s`)).rejects.toThrow('add "format: 11"');
+    await expect(run(`${api}, ${operate}`, server(0), `${generated}heal: 1s`)).rejects.toThrow('add "format: 12"');
   });
 
   it("keeps the times of a counterexample", async () => {

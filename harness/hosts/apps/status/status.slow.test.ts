@@ -39,7 +39,7 @@ write(
 let written = 0;
 async function simulate(mode: string, ...lines: string[]) {
   const workload = "{ operations: 6, within: 1s, mix: { read: 1, write: 1 } }";
-  const faults = "faults: [{ kill: db2, at: 500ms, back-after: 10ms }]";
+  const faults = "faults: [{ kill: db2, at: 500ms, for: 10ms }]";
   const head = ["app: ./s.app.js", `workload: { register: ${workload} }`, faults, `env: { AFTER_RESTART: "${mode}" }`];
   const prepared = await prepareFile(join(folder, write(`${++written}.yaml`, ...head, ...lines)));
   return inMacrotask(() => runTraced(prepared, 1, { sites: false }));
@@ -80,17 +80,6 @@ describe("after the heal", () => {
   it("a scenario without `starts` gets a warning", async () => {
     const { verdict, remarks } = await simulate("primary", "check: [linearizable]");
     expect([verdict, remarks]).toMatchObject(["valid", [{ text: expect.stringContaining("replication did not recover") }]]);
-  });
-
-  it("a counterexample of format 7 asks no server", async () => {
-    const run = await simulate(
-      "primary",
-      "format: 7",
-      "seed: 1",
-      "heal: 1s",
-      "plan: [{ id: o1, client: c1, at: 400ms, f: read }]",
-    );
-    expect([run.verdict, run.roles]).toEqual(["valid", undefined]);
   });
 });
 

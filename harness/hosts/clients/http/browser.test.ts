@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { withPlainForms } from "../../apps/connect/steps.ts";
 import { type Handler, start } from "../testing/http-service.ts";
 import { CookieJar } from "./cookies.ts";
 import { extrasIn } from "./forms.ts";
@@ -35,16 +34,6 @@ it("takes no 308 for an acknowledgement", async () => {
   const handle: Handler = ({ method }, response) =>
     method === "POST" ? response.writeHead(308, { location: "https://web/items" }).end() : response.end();
   await expect(start(form, handle)).rejects.toThrow("`write` gave HTTP 308 to https://web/items; it was not performed");
-});
-
-it("sends the form of an earlier format with only hidden fields, and takes a 307 for its acknowledgement", async () => {
-  const page = `<form method=post><input type=hidden name=id value=7><input name=size value=1></form><form method=post><input name=name>`;
-  const handle: Handler = ({ method }, response) =>
-    method === "POST" ? response.writeHead(307, { location: "/done" }).end() : response.end(page);
-  const { operate, seen } = await start(form, handle, {}, "http://web/", withPlainForms);
-  expect(await operate({ f: "submit", job: 1 })).toMatch(/^HTTP 307/);
-  const { path, body, headers } = seen.at(-1)!;
-  expect([path, body, headers.accept, headers.origin]).toEqual(["/items", "id=7&name=sq0000001x", "*/*", undefined]);
 });
 
 it("takes the fields of the form that has the given ones", () => {

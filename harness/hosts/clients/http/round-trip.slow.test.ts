@@ -176,19 +176,3 @@ it("says first that a pass without a round trip has not checked lost work", asyn
   const { status, said } = await runWith({ MODE: "forgets" }, { write: undefined, read: undefined });
   expect([status, said]).toEqual([0, expect.stringMatching(/as expected[^\n]*\s+lost work was not checked/)]);
 });
-
-it("sends a form of format 10 without the Origin that this service refuses", async () => {
-  const plan = [{ id: "r1", client: "c1", at: "1s", f: "submit", job: 1 }];
-  const keys = {
-    write: { post: "/", form: { title: "$value" } },
-    read: "/",
-    faults: [],
-    runs: undefined,
-    seed: 1,
-    heal: "2s",
-    plan,
-  };
-  expect((await runWith({ MODE: "strict" }, { ...keys, format: 11 })).said).toContain("if the service expects another Origin");
-  const { status, said } = await runWith({ MODE: "strict" }, { ...keys, format: 10 });
-  expect(status, said).toBe(0);
-});

@@ -16,7 +16,7 @@ describe("one server behind a proxy", () => {
   // Redis 7.2 and later would wait for the sync.
   const connect = "redis://:hunter%2F22@proxy:7000?wait=off";
   const workload = { "set-full": { operations: 12, within: "500ms" } };
-  const faults = [{ "power-cut": "store", at: "450ms", "back-after": "10ms" }];
+  const faults = [{ "power-cut": "store", at: "450ms", for: "10ms" }];
 
   it("loses writes that it has not synced, in a counterexample that replays without holding the password", async () => {
     setUp(services("everysec"), { connect, workload, faults, disk: "strict", runs: 4 });
@@ -92,7 +92,7 @@ describe("a replica that the string does not name", () => {
   });
 
   it("is asked for its role, confirms the writes, and rejoins after a restart", { tags: "gate" }, async () => {
-    const { status, said } = await runWith("6379", "[{ kill: b, at: 400ms, back-after: 100ms }]");
+    const { status, said } = await runWith("6379", "[{ kill: b, at: 400ms, for: 100ms }]");
     expect(status, said).toBe(0);
     expect(said).toMatch(/(?:Redis|Valkey) [\d.]+; primary: a; replica: b.*had a copy on 1 replica \(WAIT\)/);
   });

@@ -152,12 +152,11 @@ describe("details", () => {
 });
 
 it.each([
-  [kvrocks, ["wait 1 0"], false],
-  [kvrocks, [], true],
-  [`${primary} slave1:ip=c.ip,port=1,state=wait_bgsave`, ["wait 1 0"], false],
-  ["role:master", [], false],
-])("a write to a server with %s waits for the replicas that have the data", async (info, waits, isEarly) => {
-  const { functions, sent } = setUp({ a: server(info) }, { isEarly });
+  [kvrocks, ["wait 1 0"]],
+  [`${primary} slave1:ip=c.ip,port=1,state=wait_bgsave`, ["wait 1 0"]],
+  ["role:master", []],
+])("a write to a server with %s waits for the replicas that have the data", async (info, waits) => {
+  const { functions, sent } = setUp({ a: server(info) });
   const asked = { servers: ["a"], client: "c1", nodes: () => ["a"], signal: new AbortController().signal, session: undefined };
   const connection = await functions.connect("a", asked);
   await functions.operate(
@@ -167,12 +166,9 @@ it.each([
   expect(sent.filter((command) => command.startsWith("wait"))).toEqual(waits);
 });
 
-it.each([
-  [false, "a"],
-  [true, "b"],
-])("a client follows a chain of replicas to the primary, unless it replays an earlier format", async (isEarly, host) => {
+it("a client follows a chain of replicas to the primary", async () => {
   const follower = (source: string) => server(`role:slave master_host:${source} master_port:6379`);
-  const { functions } = setUp({ a: server("role:master"), b: follower("a"), c: follower("b") }, { isEarly });
+  const { functions } = setUp({ a: server("role:master"), b: follower("a"), c: follower("b") });
   const connection = await functions.connect("c", { servers: ["a", "b", "c"], signal: new AbortController().signal } as never);
-  expect(connection).toMatchObject({ options: { host } });
+  expect(connection).toMatchObject({ options: { host: "a" } });
 });

@@ -24,10 +24,13 @@ write(
   'export default defineApp({ roles: { store: { entry: "./store.js" } }, connect: "s3://store" });',
 );
 
-it.each([8, 7])("in format %i, a run whose 39th record is empty fails", async (format) => {
+it("a run whose 39th record is empty fails", async () => {
   const plan = Array.from({ length: 40 }, (_, i) => ({ id: `o${i}`, client: "c1", at: `${20 * i}ms`, f: "append", value: i }));
   const workload = { records: { operations: 40, within: "1s" } };
-  write("s.yaml", JSON.stringify({ format, app: "./store.app.ts", clients: 1, workload, seed: 1, heal: "2s", faults: [], plan }));
+  write(
+    "s.yaml",
+    JSON.stringify({ format: 12, app: "./store.app.ts", clients: 1, workload, seed: 1, heal: "2s", faults: [], plan }),
+  );
   const result = await run("s.yaml", "--shrink", "none");
   expect(result.status, result.said).toBe(1);
 });

@@ -35,8 +35,8 @@ it("takes no truncated listing for a complete one", async () => {
 });
 
 describe("a read of 100 records, of which one is empty", () => {
-  function setUp(isEarly = false) {
-    const { operate } = s3.create({} as never, targetWith({ scheme: "s3", isEarly }));
+  function setUp() {
+    const { operate } = s3.create({} as never, targetWith({ scheme: "s3" }));
     const store = { damaged: 77, downloadsLeft: Number.POSITIVE_INFINITY };
     const connection = {
       listObjectsV2: async () => ({ Contents: Array.from({ length: 100 }, (_, i) => ({ Key: `seedquake/records/${i}` })) }),
@@ -50,10 +50,9 @@ describe("a read of 100 records, of which one is empty", () => {
     return { store, read: (isFinal: boolean) => operate({ f: "read" }, { ...asked, isFinal } as never) };
   }
 
-  it("shows the damage if it is a last read, also in an earlier format", async () => {
+  it("shows the damage if it is a last read", async () => {
     expect(await setUp().read(false)).toContain(77);
     expect(await setUp().read(true)).not.toContain(77);
-    expect(await setUp(true).read(true)).not.toContain(77);
   });
 
   it("goes on where a failed last read has stopped, and the next one starts from the beginning", async () => {

@@ -44,7 +44,7 @@ async function passes(compose: object, scenario?: object): Promise<string> {
 const completed = (...names: string[]): object =>
   Object.fromEntries(names.map((name) => [name, { condition: "service_completed_successfully" }]));
 const strike = (fault: string, node: string): object => ({
-  faults: [{ [fault]: node, at: "500ms", between: "handlers", "back-after": "10ms" }],
+  faults: [{ [fault]: node, at: "500ms", between: "handlers", for: "10ms" }],
 });
 
 describe("a container", () => {
@@ -110,7 +110,7 @@ describe("a container", () => {
       near: server({ networks: { default: { aliases: ["shared"] } } }),
     };
     const faults = [
-      { kill: "db-2", at: "900ms", between: "handlers", "back-after": "1s" },
+      { kill: "db-2", at: "900ms", between: "handlers", for: "1s" },
       { pause: "near", at: "900ms", for: "1s" },
     ];
     write(
@@ -124,7 +124,7 @@ describe("a container", () => {
   it("may stop because the name of a stopped container does not resolve", async () => {
     const b = script("sleep 0.6; nslookup -type=a db > /dev/null; sleep 100000");
     const services = { a: script("sleep 3"), b, db: script("exec nc -ll -p 80") };
-    const faults = [{ kill: "db", at: "500ms", between: "handlers", "back-after": "200ms" }];
+    const faults = [{ kill: "db", at: "500ms", between: "handlers", for: "200ms" }];
     expect(await passes({ services }, { faults })).toContain("after the name of db did not resolve");
   });
 
@@ -142,15 +142,13 @@ describe("a container", () => {
     await passes({ services });
   });
 
-  it("keeps its earlier limits and name server in a counterexample of format 6, and is not blamed for probing a terminal", async () => {
+  it("has the limits and the name server of Docker, and is not blamed for probing a terminal", async () => {
     const facts =
       "$(ulimit -Hn) $(head -1 /etc/resolv.conf) $([ $ANTITHESIS_STOP_FAULTS ] && echo quiet || echo none) $(cat /proc/self/cgroup 2>/dev/null || echo -)";
     own.describe({ services: { a: script(`setsid -c true || true; echo ${facts}; exit 1`) } });
     const { said } = await seedquake();
     expect(said).toContain("a exits with code 1: 524288 nameserver 127.0.0.11 quiet 0::/");
     expect(said).not.toContain("ioctl");
-    write("reports/s-1/earlier.yaml", read("reports/s-1/counterexample.yaml").replace(/^format: \d+/m, "format: 6"));
-    expect((await seedquake("replay reports/s-1/earlier.yaml")).said).toContain("16384 nameserver 127.0.0.53 none -");
   });
 
   it("runs its post_start hooks once, before the services that depend on it", async () => {
@@ -186,7 +184,7 @@ describe("a container", () => {
       touch /first /run/a/x; trap 'echo yes > /stopped; exit' USR1; sleep 9 & wait; exit 1`,
       { stop_signal: "SIGUSR1", tmpfs: "/run/a" },
     );
-    await passes({ services: { a } }, { faults: [{ terminate: "a", at: "200ms", grace: "100ms", "back-after": "10ms" }] });
+    await passes({ services: { a } }, { faults: [{ terminate: "a", at: "200ms", grace: "100ms", for: "10ms" }] });
   });
 
   it("does the long work of its entry script once for all runs and commands", async () => {
@@ -263,7 +261,7 @@ describe("a shared volume", () => {
       'import { defineApp } from "seedquake/app";',
       'export default defineApp({ compose: { file: "compose.yaml", unharmed: ["a"] }, images: ["images.tar"], roles: { a: { services: ["a"] } } });',
     );
-    const faults = ["all", "job"].map((node) => ({ "power-cut": node, at: "500ms", between: "handlers", "back-after": "10ms" }));
+    const faults = ["all", "job"].map((node) => ({ "power-cut": node, at: "500ms", between: "handlers", for: "10ms" }));
     await passes({ services: { a, db, job }, volumes }, { app: "./a.app.ts", faults });
   });
 

@@ -36,10 +36,7 @@ describe.runIf(existsSync(scripts))("outside data", () => {
   async function expectKept(db: { readonly image: string }, lines: string): Promise<string> {
     const a = script(`${lines}; exit 1`, { image: db.image, depends_on: { db: { condition: "service_healthy" } } });
     own.write("calls");
-    own.describe(
-      { services: { a, db } },
-      { faults: [{ "power-cut": "db", at: "900ms", between: "handlers", "back-after": "10ms" }] },
-    );
+    own.describe({ services: { a, db } }, { faults: [{ "power-cut": "db", at: "900ms", between: "handlers", for: "10ms" }] });
     const { said } = await own.seedquake(undefined, { SEEDQUAKE_STRACE: "calls" });
     expect(said).toMatch(/a exits with code 1: kept 42.*db loses power/);
     // With an empty cache, the first start is made again.

@@ -25,10 +25,10 @@ describe("ANTITHESIS_STOP_FAULTS", () => {
     const faults = [
       { pause: "paused", at: "500ms", for: "20s" },
       { partition: "cut", at: "500ms", for: "20s" },
-      { kill: "killed", at: "500ms", between: "handlers", "back-after": "20s" },
-      { terminate: "slow", at: "500ms", "back-after": "20s" },
+      { kill: "killed", at: "500ms", between: "handlers", for: "20s" },
+      { terminate: "slow", at: "500ms", for: "20s" },
       { pause: "killed", at: "2s", for: "20s" },
-      { kill: "killed", at: "6500ms", between: "handlers", "back-after": "20s" },
+      { kill: "killed", at: "6500ms", between: "handlers", for: "20s" },
     ];
     own.describe({ services: { a, paused: server(), cut: server(), killed: server(), slow } }, { faults });
     expect((await seedquake()).said).toContain('the assertion "the test has ended" failed');
@@ -61,7 +61,7 @@ it("excludes a service from the kinds of faults in its label, unless a fault nam
   );
   const [b, c, d, e] = ["kill", "pause, network", "kill,pause", "true"].map((kinds) => server(excludedFrom(kinds)));
   const faults = [
-    { kill: "all", at: "9s", between: "handlers", "back-after": "5s" },
+    { kill: "all", at: "9s", between: "handlers", for: "5s" },
     { pause: "all", at: "19s", for: "5s" },
     { pause: "d", at: "29s", for: "5s" },
   ];
@@ -138,7 +138,7 @@ describe("post_start hooks under faults", () => {
   it("continue after a kill with the hook that was interrupted", async () => {
     const hooks = [hook("echo 1 >> /log"), hook("sleep 2; echo 2 >> /log")];
     const a = script(`sleep 5; is "$(xargs < /log)" "1 2"; ${failAtEnd}`, { post_start: hooks });
-    own.describe({ services: { a } }, { faults: [{ kill: "a", at: "1s", between: "handlers", "back-after": "10ms" }] });
+    own.describe({ services: { a } }, { faults: [{ kill: "a", at: "1s", between: "handlers", for: "10ms" }] });
     expect((await seedquake()).said).toContain('the assertion "the test has ended" failed');
   });
 

@@ -13,7 +13,7 @@ const limits = {
 } as const;
 
 it("runs three pods with delayed probes within its counts", { timeout: 200_000 }, async () => {
-  const faults = [{ recreate: "db-2", at: "1s", "back-after": "1s" }];
+  const faults = [{ recreate: "db-2", at: "1s", for: "1s" }];
   const workload = { "set-full": { operations: 20, within: "20s" } };
   // A quiet cluster would be watched for longer, since that costs little.
   const servers = [primary, replica, replica].map((server) => `${server} --hz 30`);

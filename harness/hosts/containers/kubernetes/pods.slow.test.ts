@@ -74,9 +74,9 @@ it("keeps all volumes after a kill, those on disk after a power cut, and the cla
       object("Service", "db", { spec: { selector: { app: "db" }, ports: [{ port: 80 }] } }),
     ],
     [
-      { kill: "db-0", at: "22s", between: "handlers", "back-after": "1s" },
-      { "power-cut": "db-0", at: "42s", between: "handlers", "back-after": "1s" },
-      { recreate: "db-0", at: "62s", "back-after": "1s" },
+      { kill: "db-0", at: "22s", between: "handlers", for: "1s" },
+      { "power-cut": "db-0", at: "42s", between: "handlers", for: "1s" },
+      { recreate: "db-0", at: "62s", for: "1s" },
     ],
   );
   // Each digit counts starts: in the container's own files, the three volumes, and those of the init container.

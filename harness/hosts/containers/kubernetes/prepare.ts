@@ -40,7 +40,7 @@ function rolesOf({ workloads }: Manifests, settings: KubernetesSettings, { roles
   const present = workloads.filter(({ pods }) => pods.length > 0);
   if (present.every((workload) => isSpared(workload, settings)) && Object.keys(roles).length === 0)
     throw new ImageError("every workload is a Job or is unharmed, so no fault would have a target");
-  // The order of the roles is part of a saved run, and those of earlier formats lack the pods of autoscalers.
+  // The order of the roles is part of a saved run, so the pods of autoscalers, which older runs lack, do not count.
   const rankOf = (one: Workload): number => (isSpared(one, settings) ? 0 : one.pods.length - one.addedPods);
   return present
     .toSorted((a, b) => rankOf(b) - rankOf(a))

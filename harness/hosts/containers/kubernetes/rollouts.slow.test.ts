@@ -76,7 +76,7 @@ it("repeats the rollout of the table from its counterexample", async () => {
   expect(linesOf(textOf("again"))).toEqual(first);
 });
 
-it("runs the pods of an autoscaler, but not in a counterexample of an earlier format", async () => {
+it("runs the pods of an autoscaler, also in a counterexample of an earlier format that lacks them", async () => {
   const web = app("new", report("started"));
   const { items } = JSON.parse(read("new.json"));
   const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, minReplicas: 3 };

@@ -49,7 +49,3 @@ it.each<[DiskFault, string, string[]]>([
   const during: Options["during"] = (cluster) => cluster.at(500_000, () => cluster.addDiskFault("disk", "n1", fault));
   expect(linesOf(how, { during })).toEqual(results);
 });
-
-it("is absent in format 6", () => {
-  expect(linesOf("no flag", { format: 6 })).toEqual(["ENOSYS", "exit 0"]);
-});

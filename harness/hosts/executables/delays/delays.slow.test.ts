@@ -76,17 +76,13 @@ int main(void) { struct sockaddr_in address = {AF_INET, htons(7000)}; int server
   for (pthread_t thread;;) pthread_create(&thread, 0, serve, (void *)(long)accept(server, 0, 0)); }`;
 
 describe("delays at system calls", () => {
-  it.skipIf(!canRun("gcc"))("reach munmap from format 6 on, and the story has the stack", async () => {
+  it.skipIf(!canRun("gcc"))("reach munmap, and the story has the stack", async () => {
     write("ids.c", c);
     build("gcc -pthread ids.c -o ids");
     define({ executable: "./ids" }, "faults: [{ delay-thread: all, spread: 2, extra: 20ms }]");
     const { said } = await search(30, "--shrink", "none");
     expect(said).toMatch(/(before|after) munmap, in take < serve/);
     expect((await replay(counterexampleIn(said))).said).toContain("the digest matches");
-    const earlier = write("earlier.yaml", read(counterexampleIn(said)).replace(/^format: \d+/m, "format: 5"));
-    const replayed = (await replay(earlier)).said;
-    expect(replayed).toContain("digest");
-    expect(replayed).not.toContain("munmap");
   });
 
   it.skipIf(!canRun("/usr/bin/python3"))("find a race in Python, and shrinking names the call", async () => {

@@ -35,16 +35,16 @@ beforeAll(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-function run(how: string, format?: number) {
+function run(how: string) {
   const resume = vi.spyOn(Stub.prototype, "resume").mockClear();
-  const { lines } = programs.run([program, how], format === undefined ? {} : { format });
+  const { lines } = programs.run([program, how]);
   return { lines, turns: resume.mock.calls.length };
 }
 
-it("ends a bounded wait in far fewer turns than format 6 did", () => {
-  const [now, earlier] = [run("then sleeps"), run("then sleeps", 6)];
-  expect(now.lines).toEqual(["20000 rounds", "exit 0"]);
-  expect(earlier.turns - now.turns).toBeGreaterThan(250);
+it("ends a bounded wait in few turns", () => {
+  const { lines, turns } = run("then sleeps");
+  expect(lines).toEqual(["20000 rounds", "exit 0"]);
+  expect(turns).toBeLessThan(80);
 });
 
 it.each(["waits to the end", "shares its pause"])("lets another thread end a loop that %s, equally each time", (how) => {

@@ -4,7 +4,6 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { compiledPrograms } from "../testing/compiled.ts";
-import type { Options } from "../testing/hosted.ts";
 
 const programs = compiledPrograms();
 
@@ -24,15 +23,4 @@ it.each([
   expect(lines).toEqual([expect.stringMatching(/^\d{4,} rounds$/), "exit 0"]);
   expect(programs.run([binary]).lines).toEqual(lines);
   expect(programs.run([binary], { cpus: 1 }).lines.at(-1)).toBe("exit 0");
-});
-
-it("leaves the program unchanged in format 7", () => {
-  const binary = build("earlier");
-  const isHooked: boolean[] = [];
-  const onCall: Options["onCall"] = ({ process }) => {
-    isHooked.push(process.describeMappings().includes("[select]"));
-    throw new Error("the run ends before its loop");
-  };
-  for (const format of [7, 8]) programs.run([binary], { format, onCall });
-  expect(isHooked).toEqual([false, true]);
 });

@@ -117,20 +117,6 @@ it("a file may have 16 TiB, of which 1 GiB is data", () => {
   });
 });
 
-it("in format 4, allocation and holes need no space", () => {
-  const size = withFiles(
-    (files, fill) => {
-      const file = files.create("/data/a", "file", 0o644);
-      fill();
-      files.allocate(file, 0, GiB);
-      files.write(file, page, Buffer.from("x"));
-      return files.size(file);
-    },
-    { format: 4 },
-  );
-  expect(size).toBe(GiB);
-});
-
 it("an encoded image keeps modes, links, empty folders and blocks, and is small", () => {
   const encoded = withFiles((files) => {
     files.create("/data/empty", "directory", 0o700);

@@ -84,10 +84,6 @@ describe("on ext4, the name of a new file", () => {
       statesAfter((files) => [put(files, "table", at, "n"), file(files, "new"), fsync(files, "table")], "new");
     expect([states(0), states(3 * page)]).toEqual([atRisk, durable]);
   });
-
-  it("is covered by any sync in format 4", () => {
-    expect(statesAfter((files) => [file(files, "new"), fsync(files, "table")], "new", { format: 4 })).toEqual(durable);
-  });
 });
 
 it.each(["ext4", "strict"] as const)("under %s, the sync of a range covers only its pages", (diskModel) => {
@@ -96,14 +92,12 @@ it.each(["ext4", "strict"] as const)("under %s, the sync of a range covers only 
     files.sync(file(files, "table"), { isDataOnly: true, range: [1, 2] });
   };
   expect(statesAfter(work, "table", { diskModel })).toEqual(["nn(o*12286)", "nn(o*8190)n(o*4095)"]);
-  expect(statesAfter(work, "table", { diskModel, format: 4 })).toEqual(["nn(o*8190)n(o*4095)"]);
 });
 
 describe("on ext4", () => {
   it("an append ends with a write or with a page", () => {
     const work: Work = (files) => [put(files, "small", 3, "ab"), put(files, "small", 5, "c".repeat(page))];
     expect(statesAfter(work, "small")).toEqual(["old", "oldab", "oldab(c*4091)", "oldab(c*4096)"]);
-    expect(statesAfter(work, "small", { format: 4 })).toContain("olda");
   });
 
   it("an append reads as zeroes to the end of its first block, once the journal has committed its size", () => {
@@ -139,7 +133,7 @@ describe("on ext4", () => {
       statesAfter((files) => put(files, "new", 0, "n"), "new", { cutMs, ...options });
     const all = ["", "-", "n"];
     expect([4_999, 5_000, 34_999, 35_000].map((ms) => states(ms))).toEqual([all, ["", "n"], ["", "n"], ["n"]]);
-    expect([states(600_000, { format: 4 }), states(600_000, { diskModel: "strict" }).slice(0, 2)]).toEqual([all, ["", "-"]]);
+    expect(states(600_000, { diskModel: "strict" }).slice(0, 2)).toEqual(["", "-"]);
   });
 
   it("a sync does not cover what is written while it waits", () => {

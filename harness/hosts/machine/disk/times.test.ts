@@ -5,10 +5,10 @@ import { memoryDisk } from "./memory-disk.ts";
 import { Divergence } from "./stored.ts";
 
 /** What a second user of a disk sees after the first has created a file at 1 ms, and set its times at 2 ms. */
-function timesForOther(hasOneTime: boolean) {
+function timesForOther() {
   const [disk, image] = [memoryDisk(), { ...makeImage(["/data"]), divergence: new Divergence([]) }];
   let nowMs = 1;
-  const mount = (guest: string): Files => new Files(disk, "/", () => nowMs, image, { guest, hasOneTime });
+  const mount = (guest: string): Files => new Files(disk, "/", () => nowMs, image, { guest });
   const first = mount("a");
   const file = first.create("/data/alive", "file", 0o644);
   nowMs = 2;
@@ -17,7 +17,6 @@ function timesForOther(hasOneTime: boolean) {
   return second.timesOf(second.must("/data/alive"));
 }
 
-it("the containers of a volume see the times that one has set, except in earlier formats", () => {
-  expect(timesForOther(false)).toEqual({ accessedMs: 70, changedMs: 80, statusChangedMs: 2 });
-  expect(timesForOther(true)).toEqual({ accessedMs: 1, changedMs: 1, statusChangedMs: 1 });
+it("the containers of a volume see the times that one has set", () => {
+  expect(timesForOther()).toEqual({ accessedMs: 70, changedMs: 80, statusChangedMs: 2 });
 });

@@ -68,10 +68,7 @@ describe("a socket", () => {
     expect(lines("client")).toEqual(["getaddrinfo ENOTFOUND", "close after 0 answers"]);
   });
 
-  it.each([
-    { format: 6, events: ["close", "promise"] },
-    { format: 7, events: ["promise", "close"] },
-  ])("closes in the order of format $format", async ({ format, events }) => {
+  it("closes after pending promises have run", async () => {
     const client: Main = ({ require, console }) => {
       const socket = require<typeof net>("node:net").connect(port, "server");
       socket.on("close", () => console.log("close"));
@@ -80,8 +77,8 @@ describe("a socket", () => {
         void Promise.resolve().then(() => console.log("promise"));
       });
     };
-    const { lines } = await host({ server: echo, client }, 1_000, undefined, 1, { format });
-    expect(lines("client")).toEqual(events);
+    const { lines } = await host({ server: echo, client }, 1_000);
+    expect(lines("client")).toEqual(["promise", "close"]);
   });
 
   it("ends when the process at the other end is killed", async () => {

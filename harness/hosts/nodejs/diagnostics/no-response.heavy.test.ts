@@ -52,7 +52,7 @@ describe("a request without a response", () => {
     ["its handler waits for the client to leave", 'req.once("close", () => {});'],
     ["its URL announces a long poll", "", { path: "/events?wait=30" }],
     ["a fault broke its connection", "", { faults: "{ disconnect: api <-> c1, at: 95ms }" }],
-    ["its process was killed", "", { faults: "{ kill: api, at: 95ms, back-after: 1s }" }],
+    ["its process was killed", "", { faults: "{ kill: api, at: 95ms, for: 1s }" }],
   ])("is accepted if %s", async (_, handler, options) => {
     // A restarted server must not hang again.
     const { verdict, operations } = await run(

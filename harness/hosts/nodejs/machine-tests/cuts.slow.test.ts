@@ -1,4 +1,4 @@
-/** Connections and writes that end at any byte, and the formats that keep them whole. Also where the last reads of an app go. */
+/** Connections and writes that end at any byte. Also where the last reads of an app go. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +15,7 @@ const folder = mkdtempSync(join(tmpdir(), "seedquake-cuts-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** The different results that clients get from this server in 8 runs. They connect, send a byte, and return all that they receive. */
-async function resultsOf(name: string, onRequest: string, lines: string, format: 2 | 3): Promise<readonly string[]> {
+async function resultsOf(name: string, onRequest: string, lines: string): Promise<readonly string[]> {
   writeFiles(join(folder, name), {
     "server.mjs": `import fs from "node:fs"; import net from "node:net"; import os from "node:os";
       net.createServer((socket) => socket.on("error", () => {}).on("data", () => { ${onRequest} })).listen(7);`,
@@ -28,7 +28,7 @@ async function resultsOf(name: string, onRequest: string, lines: string, format:
   });
   const file = join(folder, name, "own.yaml");
   const catalogue = await catalogueFor(registry, [file]);
-  const prepared = prepare({ ...readCases(file, catalogue)[0]!, format }, catalogue);
+  const prepared = prepare(readCases(file, catalogue)[0]!, catalogue);
   const results = new Set<string>();
   for (let seed = 1; seed <= 8; seed++)
     for (const { outcome, output } of (await inMacrotask(() => runTraced(prepared, seed, { sites: false }))).history)
@@ -40,8 +40,7 @@ const requests = "workload: { requests: { operations: 30, within: 300ms } }\n";
 
 it("a disconnect cuts a short response at any byte", async () => {
   const lines = `${requests}faults: [{ disconnect: api, every: 10ms..40ms }]`;
-  expect(await resultsOf("reply", 'socket.end("abcd")', lines, 3)).toEqual(["", "a", "ab", "abc", "abcd"]);
-  expect(await resultsOf("reply", 'socket.end("abcd")', lines, 2)).toEqual(["", "abcd"]);
+  expect(await resultsOf("reply", 'socket.end("abcd")', lines)).toEqual(["", "a", "ab", "abc", "abcd"]);
 });
 
 it.each([
@@ -51,11 +50,10 @@ it.each([
   const write = `try { socket.end(String(fs.writeSync(fs.openSync("new" + Math.random(), "w"), Buffer.alloc(${size})))); }
       catch (error) { socket.end(error.code); }`;
   const lines = `${requests}faults: [{ full-disk: api }]`;
-  expect(await resultsOf(`write${size}`, write, lines, 3)).toEqual([String(size), ...results]);
-  expect(await resultsOf(`write${size}`, write, lines, 2)).toEqual([String(size), "ENOSPC"]);
+  expect(await resultsOf(`write${size}`, write, lines)).toEqual([String(size), ...results]);
 });
 
 it("the last reads go to every server, although the app asks only the first", async () => {
   const lines = "nodes: { api: 3 }\nworkload: { key-value: { operations: 1, within: 100ms } }\ncheck: [converges]";
-  expect(await resultsOf("replicas", "socket.end(os.hostname())", lines, 3)).toHaveLength(3);
+  expect(await resultsOf("replicas", "socket.end(os.hostname())", lines)).toHaveLength(3);
 });

@@ -53,10 +53,6 @@ describe.each([strict, ext4])("a rename between folders, with %o", (model) => {
   });
 });
 
-it("a rename between folders syncs its destination in a counterexample of format 3", async () => {
-  expect(await statesAfter({ format: 3 }, (files) => files.renameSync("a/x", "b/x"))).toEqual(["a/x=old b/x=old", "b/x=old"]);
-});
-
 describe("only ext4", () => {
   /** Compares the states under ext4, and finds a further one under the strict model. */
   async function guarantees(work: (files: Files) => void, states: unknown[], strictOnly: string): Promise<void> {

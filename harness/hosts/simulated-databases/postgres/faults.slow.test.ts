@@ -49,7 +49,7 @@ writeFiles(project, {
 
 function scenario(name: string, fault: string): string {
   const text = `app: ./${name}.app.js\nclients: 1\nstrategy: random\nworkload: { counter: { operations: 12, within: 300ms } }
-faults: [{ ${fault}: db, at: 100ms..250ms, ${fault === "fail-over" ? "for" : "back-after"}: 50ms }]\n`;
+faults: [{ ${fault}: db, at: 100ms..250ms, ${fault === "fail-over" ? "for" : "for"}: 50ms }]\n`;
   writeFiles(project, { [`${name}-${fault}.yaml`]: text });
   return join(project, `${name}-${fault}.yaml`);
 }

@@ -60,7 +60,7 @@ describe("a Redis role", () => {
       while ((await ask("incr n"${waits ? ', "wait 1 0"' : ""})) === ":" + (acknowledged + 1)) acknowledged++;
       await sleep(1000);
       console.log(acknowledged, (await ask("incrby n 0")).slice(1));`;
-    const faults = `[{ ${fault}: cache, at: 500ms, ${fault === "fail-over" ? "for" : "back-after"}: 400ms }]`;
+    const faults = `[{ ${fault}: cache, at: 500ms, ${fault === "fail-over" ? "for" : "for"}: 400ms }]`;
     const counts = (await runs(options, program, faults, [1, 2, 3])).map(({ lines }) => lines[0]!.split(" ").map(Number));
     for (const [acknowledged, found] of counts) expect([acknowledged! > 2, found! >= 0]).toEqual([true, true]);
     expect(counts.some(([acknowledged, found]) => found! < acknowledged!) ? "loses" : "keeps").toBe(outcome);

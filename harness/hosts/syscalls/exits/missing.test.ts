@@ -51,7 +51,7 @@ describe("the table", () => {
     try {
       features.check(
         {
-          kernel: { legacy: {}, unsupported, absent: (_tid: number, _what: string, error: ErrorName) => fail(error) },
+          kernel: { unsupported, absent: (_tid: number, _what: string, error: ErrorName) => fail(error) },
         } as unknown as Task,
         value,
       );

@@ -30,7 +30,7 @@ func seedquakeReportGoroutines() {
 `;
 
 export const delays: Change = {
-  loss: `${delayPoints.loss}, \`tolerated\` has no delay-goroutine, and stories do not show which goroutines wait`,
+  loss: `${delayPoints.loss}, \`tolerated\` has no delay-thread, and stories do not show which goroutines wait`,
   edits: {
     ...delayPoints.edits,
     "runtime/seedquake_target.go": adding(() => targetFunctions),

@@ -33,8 +33,6 @@ export interface ProfileEntry {
   readonly enoughRuns?: (app: AppFacts) => number;
   /** If all its runs have maintenance: how many operations of one kind they may have for 100 of the workload. */
   readonly maintenancePercents?: readonly number[];
-  /** The names of earlier profiles that it has replaced. */
-  readonly aliases?: readonly string[];
   readonly needs: readonly Precondition[];
   /** What its runs have. */
   readonly description: string;
@@ -55,7 +53,6 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     weight: 120,
     weightWithTransactions: 90,
     weightWithoutCopies: 12,
-    aliases: ["failovers", "rolling-outages", "recovery"],
     needs: ["links", "peers", "openLoad", "openEnd"],
     description: "a chain of short outages, each of which ends when the cluster has [reacted](#the-reactive-search)",
   },
@@ -161,16 +158,8 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
 
 export const profileNames: readonly ProfileName[] = Object.keys(profiles);
 
-/** With the aliases. */
-export const allProfileNames: readonly string[] = profileNames.flatMap((name) => [name, ...(profiles[name]!.aliases ?? [])]);
-
 export function isProfile(name: string): boolean {
-  return allProfileNames.includes(name);
-}
-
-/** The profile that has this name or alias. Any other name is returned as it is. */
-export function currentName<Name extends string>(name: Name): Name | ProfileName {
-  return profileNames.find((one) => profiles[one]!.aliases?.includes(name)) ?? name;
+  return profileNames.includes(name);
 }
 
 export function describeNeeds(name: ProfileName): string {

@@ -88,7 +88,7 @@ describe("a server that stays down", () => {
   });
 
   it("is not the only one that clients use, if the scenario lists its faults", async () => {
-    const listed = ["supports: [failover]", "faults: [{ kill: any, every: 1s, back-after: 100ms }]"];
+    const listed = ["supports: [failover]", "faults: [{ kill: any, every: 1s, for: 100ms }]"];
     const { said, status } = await run(scenarioOf({ ...replicas, host: '"n1"' }, ...listed), "--runs", "30", "--bail");
     expect(status, said).toBe(0);
     expect(lossCount()).toBeGreaterThan(2);

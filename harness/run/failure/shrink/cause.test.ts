@@ -31,7 +31,7 @@ function shrunk(responds: (ctx: Context, hasRestarted: boolean) => boolean): Ret
     create,
   };
   const catalogue = { protocols: [toy], workloads, faults };
-  const crashes = ["n1", "n2", "n3"].map((node) => `{ name: ${node}-down, crash: ${node}, at: 100ms, back-after: 10ms }`);
+  const crashes = ["n1", "n2", "n3"].map((node) => `{ name: ${node}-down, crash: ${node}, at: 100ms, for: 10ms }`);
   const text = `protocol: toy\nstrategy: random\nclients: 1\nsettle: 1s\nworkload: { register: { operations: 2, within: 1s, mix: { read: 1 } } }\nfaults: [${crashes}]`;
   const prepared = prepare({ ...loadScenario(text, "toy.yaml", catalogue), check: [] }, catalogue);
   const failed = firstFailure(prepared);

@@ -53,7 +53,7 @@ nodes: 4
 clients: 2
 workload: { register: { operations: 6, within: 2s, mix: { read: 1 } } }
 strategy: random
-faults: [{ crash: any, every: 300ms..600ms, back-after: 50ms }]
+faults: [{ crash: any, every: 300ms..600ms, for: 50ms }]
 check: [invariants]
 ${more}`;
 

@@ -20,7 +20,7 @@ mutant: tells-before-it-syncs
 strategy: crash-points
 clients: 2
 workload: { propose: { operations: 6, within: 1s } }
-faults: [{ crash: any, every: 1s..2s, back-after: 10ms..1s }]
+faults: [{ crash: any, every: 1s..2s, for: 10ms..1s }]
 `;
     const prepared = prepare(loadScenario(text, "points.yaml", catalogue), catalogue);
     const failed = firstFailure(prepared, 3);

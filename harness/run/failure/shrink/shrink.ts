@@ -9,6 +9,7 @@
 
 import { alertsCheck } from "../../../alerts/monitoring/settings.ts";
 import { asExplicit, type Catalogue } from "../../../scenario/index.ts";
+import { withChoices } from "../../../worlds/run-choices.ts";
 import type { Plan, Scenario } from "../../../worlds/scenario.ts";
 import { withStartOf } from "../../../worlds/servers/first-start.ts";
 import { postponed } from "../../../worlds/servers/postponed.ts";
@@ -87,7 +88,7 @@ export function candidateOf(prepared: Prepared, seed: number, first: Run, plan: 
   const networkSeed = rootSeed(prepared.scenario, seed);
   const scenario = withStartOf({ ...prepared, scenario: scenarioOfSeed(prepared.scenario, seed) }, networkSeed);
   // With the times at which things really happened, which the steps of shrinking read from the trace.
-  return { scenario, plan: postponed(plan, first.postponedUs ?? 0), networkSeed };
+  return { scenario, plan: withChoices(prepared, postponed(plan, first.postponedUs ?? 0), networkSeed), networkSeed };
 }
 
 /**

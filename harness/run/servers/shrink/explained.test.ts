@@ -67,11 +67,9 @@ it("begins with the first fault that lost data, and leaves out those without an 
   expect(shown(explainedPlans(plan, runOf([14], { effects: { f2: 1 } }))[0]!)).toBe("o14@1 f2@2.5");
 });
 
-it("gives a moved plan a seed without the long watch, but only if that keeps the boot", () => {
-  const [moved, , inPlace] = cutsOf(plan, runOf([14]));
-  expect(moved!.networkSeed).toBeGreaterThan(3);
-  expect(inPlace!.networkSeed).toBe(1);
-  expect(cutsOf({ ...plan, bootSeed: undefined }, runOf([14]))[0]!.networkSeed).toBe(1);
+it("gives a moved plan the short watch", () => {
+  const [moved, , inPlace] = cutsOf({ ...plan, watch: "long" }, runOf([14]));
+  expect([moved!.plan.watch, inPlace!.plan.watch]).toEqual(["short", "long"]);
 });
 
 it("has nothing to try if no planned operation is named", () => {

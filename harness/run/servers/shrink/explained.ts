@@ -6,7 +6,6 @@
 import type { PlannedFault } from "../../../faults/fault.ts";
 import type { PlannedOperation, Workload } from "../../../workloads/workload.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
-import { hasLongWatch } from "../../../worlds/servers/long-watch.ts";
 import { beginningOf, plannedUs, postponed } from "../../../worlds/servers/postponed.ts";
 import { type Candidate, partsOf } from "../../failure/shrink/search.ts";
 import type { Prepared } from "../../prepared.ts";
@@ -33,16 +32,13 @@ interface Outage {
 }
 
 /** The candidates to try, the smallest first. Empty unless the violation names operations. `whole`: the candidate that repeats `run`. */
-export function explainedCuts(
-  prepared: Pick<Prepared, "protocol" | "format" | "workload">,
-  whole: Candidate,
-  run: Explained,
-): Candidate[] {
-  const networkSeed = cheapSeedOf(prepared, whole);
+export function explainedCuts(prepared: Pick<Prepared, "workload">, whole: Candidate, run: Explained): Candidate[] {
+  // Every later run would pay for a long watch of the servers.
+  const shortWatch = whole.plan.watch === "long" && ({ watch: "short" } as const);
   const cuts = smallPlans(whole.plan, run, prepared.workload.findLostWrites).flatMap((choices) =>
     // What a crash loses is random, by its millisecond. So each moved plan has another, and one that stays in place has the original.
     choices.flatMap((plan, i) => [
-      { ...whole, networkSeed, plan: movedToBeginning(whole.plan, plan, i * millisecondUs) },
+      { ...whole, plan: { ...movedToBeginning(whole.plan, plan, i * millisecondUs), ...shortWatch } },
       ...(i === 0 ? [] : [{ ...whole, plan }]),
     ]),
   );
@@ -73,14 +69,6 @@ function periodOfViolation({ periods, violation, plan }: Explained): { fromUs: n
   const played = Object.values(periods);
   const unfinished = { fromUs: Math.max(...played.map(({ toUs }) => toUs)), toUs: plan.healAtUs };
   return [...played, unfinished].find(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs);
-}
-
-/** Some seeds watch the servers for a minute after the end, which every later run would pay for. Another seed must not elect another leader. */
-function cheapSeedOf(setup: Pick<Prepared, "protocol" | "format">, { scenario, plan, networkSeed }: Candidate): number {
-  if (plan.bootSeed === undefined && scenario.servers.length > 1) return networkSeed;
-  let seed = networkSeed;
-  while (hasLongWatch(setup, seed)) seed++;
-  return seed;
 }
 
 /** For the likeliest faults, and then for all between the named operations: the plans with ever more operations. */

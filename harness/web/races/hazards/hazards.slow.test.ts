@@ -113,10 +113,7 @@ it("reports a retry with a new idempotency key: as a warning, or as a violation 
 });
 
 it("accepts a key that stays the same, also when the process is killed", async () => {
-  await findings(
-    { ...paying("id", "side-effects: exactly-once"), scenario: "faults: [{ kill: api, at: 1s, back-after: 50ms }]" },
-    0,
-  );
+  await findings({ ...paying("id", "side-effects: exactly-once"), scenario: "faults: [{ kill: api, at: 1s, for: 50ms }]" }, 0);
 });
 
 it("delivers signed webhooks twice, late and out of order, and leaves out their log", async () => {

@@ -61,7 +61,7 @@ export function writeApp(folder: string, app: SmallApp): string {
   return join(folder, "shop.yaml");
 }
 
-export const kills = "faults: [{ kill: api, every: 300ms..1s, back-after: 50ms..200ms }]";
+export const kills = "faults: [{ kill: api, every: 300ms..1s, for: 50ms..200ms }]";
 
 /** State in one file, which is replaced whole or not at all. */
 export const stored = (first: string): string => `import * as fs from "node:fs";

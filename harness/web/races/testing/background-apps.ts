@@ -243,7 +243,7 @@ export const duplicateJob = (isFixed: boolean): SmallApp => ({
 /** A poller leases the rows of an outbox for ten seconds, and is killed while it works on them. */
 export const leasedOutbox: SmallApp = {
   settings: "budget: 5, stale-for: 20s",
-  scenario: "faults: [{ kill: api, every: 300ms..500ms, back-after: 50ms }]",
+  scenario: "faults: [{ kill: api, every: 300ms..500ms, for: 50ms }]",
   operations: { "POST /orders": null },
   server: `${sqlite("CREATE TABLE IF NOT EXISTS outbox (id INTEGER PRIMARY KEY, attempts DEFAULT 0, due DEFAULT 0, sent DEFAULT 0)")}
     route("POST /orders", async () => (await run("INSERT INTO outbox DEFAULT VALUES"), [201, {}]));

@@ -7,7 +7,7 @@ import type { ClientOperation, Cluster } from "../../../sim/index.ts";
 import { describeGroup, type GroupHealth, shortfallsOf } from "../../../sim/servers/health.ts";
 import type { Op } from "../../../workloads/workload.ts";
 import type { Setup } from "../../world.ts";
-import { performAt, type Round, type RoundOptions, retryPauseUs } from "./directed.ts";
+import { performAt, type RoundOptions, retryPauseUs } from "./directed.ts";
 
 interface Target {
   readonly server: NodeId;
@@ -19,7 +19,7 @@ interface Target {
 
 const abilitiesFor = (kind: string): readonly [string, string] => [`responds to ${kind}`, `performs ${kind}`];
 
-export class ComparedRound implements Round {
+export class ComparedRound {
   private readonly setup: Setup;
   private readonly cluster: Cluster;
   private readonly options: RoundOptions;

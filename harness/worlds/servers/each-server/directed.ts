@@ -1,6 +1,5 @@
 /** Sends single operations to given servers at the end of a run. */
 
-import type { Settled } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../../sim/index.ts";
 import type { Op } from "../../../workloads/workload.ts";
@@ -17,16 +16,6 @@ export interface RoundOptions {
   readonly patienceUs: number;
   /** See `WorldOptions`. */
   readonly hasViolation?: (() => boolean) | undefined;
-}
-
-/** Sends the same operations to each server of an app in turn, so that one which hangs or has diverged cannot hide behind the others. */
-export interface Round {
-  /** The servers that have not performed every operation. */
-  readonly failingServers: readonly NodeId[];
-  /** Runs the cluster until each server has succeeded, or is no longer worth waiting for. */
-  run(): void;
-  /** The first server that is at fault, or else the warnings. */
-  result(): Settled;
 }
 
 /** Runs until the client's timeout has ended the operation at the latest. Undefined if the run has stopped. */

@@ -70,7 +70,7 @@ export function scenarioWith(changes: ReadonlySet<Bug | Edit>): string {
   return `protocol: ../store.js
 clients: 1
 workload: { key-value: { operations: 30, within: 3s, keys: 2, mix: { read: 1, write: 1 } } }
-faults: [{ crash: n1, between: handlers, every: 400ms..800ms, back-after: 5ms..20ms }]
+faults: [{ crash: n1, between: handlers, every: 400ms..800ms, for: 5ms..20ms }]
 invariants: [{ name: fresh epochs, at-most-one: ${fact}, per: epoch, once: true }]
 strategy: random
 runs: ${runs}

@@ -38,9 +38,8 @@ function ipPacket(from: Endpoint, to: Endpoint, type: number, payload: Buffer): 
 
 /** Fills in the ports of a TCP or UDP header, and returns the checksum. */
 function addressAndSum(from: Endpoint, to: Endpoint, type: number, payload: Buffer): number {
-  // In earlier formats, ports grow past 65535.
-  payload.writeUInt16BE(from.port & 0xffff, 0);
-  payload.writeUInt16BE(to.port & 0xffff, 2);
+  payload.writeUInt16BE(from.port, 0);
+  payload.writeUInt16BE(to.port, 2);
   const rest = Buffer.of(0, type, payload.length >> 8, payload.length & 255);
   return checksum(Buffer.concat([addressBytes(from.address), addressBytes(to.address), rest, payload]));
 }

@@ -187,7 +187,7 @@ it("renders an upgrade that finds the installed Secrets, also from a packed depe
   expect(readUpgrade({ chart }, { chart }, true).variables).toEqual({ ...variables, S_MODE: "true", S_PIPED: "Secret" });
 });
 
-it("gives an upgrade the next revision, also in a dependency and in `tpl`, but not in earlier formats", () => {
+it("gives an upgrade the next revision, also in a dependency and in `tpl`", () => {
   const chart = chartWith({ own: ".Release.Revision", templated: "tpl .Values.suffix ." });
   write("--chart/values.yaml", 'suffix: "r{{ .Release.Revision }}"');
   write("--chart/charts/db/Chart.yaml", "apiVersion: v2\nname: db\nversion: 1.0.0\n");
@@ -196,7 +196,6 @@ it("gives an upgrade the next revision, also in a dependency and in `tpl`, but n
   const revision = (n: number) => ({ S_OWN: `${n}`, S_TEMPLATED: `r${n}`, D_R: `${n}` });
   expect(read({ chart }).variables).toMatchObject(revision(1));
   expect(readUpgrade({ chart }, { chart }, true).variables).toMatchObject(revision(2));
-  expect(readUpgrade({ chart, isPlain: true }, { chart }, true).variables).toMatchObject(revision(1));
 });
 
 it("says where an installation on a cluster would differ", () => {

@@ -3,7 +3,7 @@ app: ./settings.app.js
 clients: 2
 workload: { counter: { operations: 16, within: 1500ms } }
 faults:
-  - { power-cut: api, every: 300ms..1s, back-after: 50ms..200ms }
+  - { power-cut: api, every: 300ms..1s, for: 50ms..200ms }
 strategy: random
 cases:
   wal-full: { env: { JOURNAL: wal, SYNC: "full" } }
@@ -16,7 +16,7 @@ cases:
   truncate-full: { env: { JOURNAL: truncate, SYNC: "full" } }
   wal-off-killed:
     env: { JOURNAL: wal, SYNC: "off" }
-    faults: [{ kill: api, every: 300ms..1s, back-after: 50ms..200ms }]
+    faults: [{ kill: api, every: 300ms..1s, for: 50ms..200ms }]
   delete-off-killed:
     env: { JOURNAL: delete, SYNC: "off" }
-    faults: [{ kill: api, every: 300ms..1s, back-after: 50ms..200ms }]
+    faults: [{ kill: api, every: 300ms..1s, for: 50ms..200ms }]

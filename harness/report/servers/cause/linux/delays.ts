@@ -58,7 +58,7 @@ export function rankDelays(run: TracedRun, words: OperationWords, focus: Focus, 
     const { text } = eventWords({ ...delay, line: withoutImportPath(delay.line) }, words);
     const meanwhile = hasFewFaults ? meanwhileText(run.trace, delay) : "";
     return {
-      word: delay.thread === undefined ? "delay-goroutine" : "delay-thread",
+      word: "delay-thread",
       source: delay.by,
       step: stepAt(delay, `${text}${callersText(delay)}${meanwhile}`),
       isRelevant,

@@ -79,7 +79,7 @@ it("tells an early power cut that lost data in full, however many delays follow"
   expect(lines.slice(1, 4)).toEqual([
     "before os.Rename < pebble.Open (open.go:88)",
     "wal.go:212 wrote 41 bytes to /data/wal/7.log at 0.000 ms, not synced; lost",
-    "39 more faults from here on, which timeline.txt lists: 39 delay-goroutine",
+    "39 more faults from here on, which timeline.txt lists: 39 delay-thread",
   ]);
 });
 

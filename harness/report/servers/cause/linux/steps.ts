@@ -86,7 +86,7 @@ const stepsOf = (clues: readonly Clue[]): CauseStep[] => clues.map(({ step }) =>
 const firstOfEach = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
   [...groupBy(items, keyOf).values()].map(([first]) => first!);
 
-/** "7 more faults from here on, which timeline.txt lists: 4 delay-goroutine, 3 partition" */
+/** "7 more faults from here on, which timeline.txt lists: 4 delay-thread, 3 partition" */
 function omittedSteps(faults: readonly Clue[], maintenance: readonly Clue[], shown: ReadonlyMap<number, CauseStep>): CauseStep[] {
   const [lostFaults, lostOperations] = [faults, maintenance].map((clues) =>
     [...groupBy(clues, ({ source }) => source).values()]

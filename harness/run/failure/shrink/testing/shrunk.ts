@@ -25,7 +25,7 @@ workload: { ${protocol === "raft" ? "key-value" : "register"}: { operations: 60,
 network: { latency: { heavy-tail: { min: 1ms, median: 6ms, max: 400ms } }, loss: 1%, duplicate: 3% }
 faults:
   - { partition: any, every: 1s..3s, for: 500ms..2s }
-  - { crash: any, between: persists, every: 500ms..2s, back-after: 10ms..1s }
+  - { crash: any, between: persists, every: 500ms..2s, for: 10ms..1s }
   - { hold: any, direction: out, clients: keep, every: 1s..3s, for: 500ms..2s }
   - { pause: any, every: 2s..4s, for: 200ms..1s }
 ${more}`;

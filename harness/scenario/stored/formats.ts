@@ -1,0 +1,89 @@
+/**
+ * The table of earlier formats: what an explicit scenario of each format left unsaid, written as today's keys. See migrate.ts.
+ * The rules and numbers here describe files that exist, so they must not follow later changes of the simulator.
+ */
+
+import { stream } from "../../sim/index.ts";
+import type { World } from "../../worlds/world.ts";
+import { isKeys, type Keys } from "./spellings.ts";
+
+interface OldRun {
+  /** The text of its file. */
+  readonly text: string;
+  /** Undefined for a protocol. */
+  readonly world: World | undefined;
+  readonly seed: number;
+}
+
+interface FormatRow {
+  /** The last format that it applies to. */
+  readonly upTo: number;
+  /** Values for the keys that neither the file nor an earlier row has set. */
+  readonly defaults?: (run: OldRun) => Keys;
+  /** New values for keys of the file. */
+  readonly changes?: (keys: Keys, run: OldRun) => Keys;
+}
+
+/** The oldest formats come first. */
+export const formatRows: readonly FormatRow[] = [
+  { upTo: 2, defaults: () => ({ ending: "requests-first" }) },
+  { upTo: 4, defaults: (run) => ifLinuxServers(run, { start: "first" }) },
+  { upTo: 5, defaults: (run) => startAndEnding(run, (count) => run.seed % count === 0) },
+  { upTo: 6, changes: ({ plan }) => (Array.isArray(plan) ? { plan: plan.map(withViaInOperation) } : {}) },
+  {
+    upTo: 7,
+    defaults: (run) => ({ ...ifDocker(run, { "health-checks": "at-start" }), ...ifLinuxServers(run, { watch: "short" }) }),
+  },
+  { upTo: 7, changes: ({ faults }, run) => (Array.isArray(faults) ? ifDocker(run, { faults: faults.map(withFixedGrace) }) : {}) },
+  // All Node.js servers started at time 0, which is the offset of a server that is not listed.
+  { upTo: 9, defaults: ({ world }) => (world?.nodeJsRoles?.length ? { "start-offsets": {} } : {}) },
+  { upTo: 9, changes: withAutoscaledPods },
+  { upTo: 11, defaults: choicesOfSeed },
+  { upTo: 11, defaults: ({ text }) => ({ violated: /^\ufeff?# (.+?) (?:is|was) violated: /.exec(text)?.[1] }) },
+];
+
+const ifLinuxServers = ({ world }: OldRun, keys: Keys): Keys => (world?.hasCompleteServers === true ? keys : {});
+
+const ifDocker = ({ world }: OldRun, keys: Keys): Keys => (world?.hasDockerContainers === true ? keys : {});
+
+function startAndEnding(run: OldRun, isOneIn: (count: number) => boolean): Keys {
+  return {
+    ending: isOneIn(4) ? "requests-first" : "quiet-first",
+    ...ifLinuxServers(run, { start: isOneIn(7) ? "first" : "warm" }),
+  };
+}
+
+/** The seed made these choices, and the file did not show them. */
+function choicesOfSeed(run: OldRun): Keys {
+  const { world, seed } = run;
+  const isOneIn = (count: number): boolean =>
+    (world?.hasCompleteServers === true ? stream("one in", count, seed)() : seed) % count === 0;
+  return {
+    ...startAndEnding(run, isOneIn),
+    ...ifDocker(run, { "health-checks": isOneIn(3) ? "throughout" : "at-start" }),
+    ...ifLinuxServers(run, { watch: (seed >= 1 && seed <= 3) || isOneIn(8) ? "long" : "short" }),
+  };
+}
+
+/** `via` was an ordinary field of the operation, and did not name a server. */
+function withViaInOperation(planned: unknown): unknown {
+  if (!isKeys(planned) || !("via" in planned) || "op" in planned) return planned;
+  const { id, client, at, ...op } = planned;
+  return { id, client, at, op };
+}
+
+const stoppingFaults = ["terminate", "recreate", "rolling-restart", "upgrade", "downgrade"];
+
+/** A stop without `grace` had 10 s, whatever grace period its container had. */
+function withFixedGrace(item: unknown): unknown {
+  return isKeys(item) && stoppingFaults.some((word) => word in item) ? { grace: "10s", ...item } : item;
+}
+
+/** The pods that an autoscaler adds were not simulated, so `nodes` lacks them. */
+function withAutoscaledPods({ nodes }: Keys, { world }: OldRun): Keys {
+  const scaled = [...(world?.nodeNames ?? [])].filter(([, pods]) =>
+    pods.some((pod) => world?.containers?.get(pod)?.isAutoscaled),
+  );
+  if (scaled.length === 0 || nodes === undefined) return {};
+  return { nodes: isKeys(nodes) ? { ...nodes, ...Object.fromEntries(scaled) } : scaled[0]![1] };
+}
