@@ -59,7 +59,6 @@ const layers = [
   "protocol",
   "protocol.ts",
   "text",
-  "compat",
   "sim",
   "check",
   "faults",

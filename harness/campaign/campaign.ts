@@ -62,6 +62,8 @@ export interface Campaign {
   readonly laterEffects?: ReadonlySet<string>;
   /** With an update of a baseline: the bugs that are not shown to be fixed, by the counterexample or else the seeds of their entries. */
   readonly stillFailing?: ReadonlyMap<Example | RecordedSeeds, RemainingBug>;
+  /** With a baseline: set if the entries of its scenario are too old to be compared with its failures. */
+  readonly hasOutdatedEntries?: true;
   readonly findingNotes?: readonly FindingNote[];
   /** With a baseline that has other seeds: set if those were run again, and have given exactly the recorded runs. */
   readonly isUnchanged?: true;

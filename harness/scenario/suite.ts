@@ -3,7 +3,6 @@
 import { z } from "zod";
 import { promiseName } from "../check/invariants/promise.ts";
 import type { Code } from "../codes.ts";
-import { checkInNote } from "../compat/earlier-regressions.ts";
 import { itemOf } from "../planner/common/groups.ts";
 import { definedFields } from "../text/fields.ts";
 import { didYouMean } from "../text/suggest.ts";
@@ -15,6 +14,7 @@ import { doc } from "./fields.ts";
 import { matchSchema } from "./problems/match-schema.ts";
 import { formatProblem, type Path, type Report, ScenarioError, type ScenarioProblem } from "./problems/problems.ts";
 import { type SavedRun, savedOptionsSchema } from "./saved-runs.ts";
+import { checkInNote } from "./stored/check-in-note.ts";
 import { readYaml } from "./text/yaml.ts";
 
 /** The default of `around`, in runs. */

@@ -1,10 +1,11 @@
 /** The gate on a small register whose bugs can be active together. */
 
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Invariant, Protocol, Request } from "../../protocol.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { loadScenario, writeExplicit } from "../../scenario/index.ts";
+import { edition } from "../../scenario/stored/edition.ts";
 import type { Executor } from "../executors/executor.ts";
 import { ThisThread } from "../executors/this-thread.ts";
 import { runCampaign } from "../run-campaign.ts";
@@ -130,9 +131,44 @@ it("separates a lost write from a known bug of the same check", async () => {
   expect(others.at(-1)!.run.trace.some((record) => record.kind === "crash" && record.lost > 0)).toBe(true);
 });
 
-it("notes a finding that the release of the baseline could not see", async () => {
-  const older = (await record(complains)).map(({ seeds: _seeds, ...entry }) => entry);
-  expect(await gate(both, older)).toMatchObject({ status: "known", said: expect.stringContaining("did not look") });
+it("asks for an update of entries without symptoms, whatever the code does", async () => {
+  const older = (await record(complains)).flatMap(({ seeds: _seeds, ...entry }) => (entry.figures === undefined ? entry : []));
+  for (const code of [complains, both])
+    expect(await gate(code, older)).toMatchObject({
+      status: "inconclusive",
+      said: expect.stringContaining("(rule earlier-version)"),
+    });
+  const updated = updateBaseline(older, [await examine(both, older, true)]);
+  expect(await gate(both, updated)).toMatchObject({ status: "known", said: "" });
+});
+
+describe("a baseline of an edition in which the seeds gave other runs", () => {
+  /** `forgets` chooses the failing seeds that did not fail in that edition. All others have kept their exact times. */
+  async function recordEarlier(code: Code, forgets = (_seed: number): boolean => false): Promise<readonly BaselineEntry[]> {
+    const text = baselineText(await record(code))
+      .replace(/"edition":\d+,/g, "")
+      .replace(/(\d+)@\d+ /g, (item, seed) => (forgets(Number(seed)) ? "" : item));
+    return readBaseline(text, "known.json");
+  }
+  const code = { drops: 2 } as const;
+
+  it("passes unchanged code although further seeds fail now, and asks for an update", async () => {
+    const entries = await recordEarlier(code, (seed) => seed <= 6);
+    expect(await gate(code, entries)).toMatchObject({
+      status: "known",
+      said: expect.stringContaining("an earlier version recorded it"),
+    });
+    const ofThisEdition = entries.map((entry) => (entry.seeds ? { ...entry, seeds: { ...entry.seeds, edition } } : entry));
+    expect(await gate(code, ofThisEdition)).toMatchObject({ status: "inconclusive" });
+  });
+
+  it.each<Code>([{ forgetsSync: true }, { complains: true }, { lies: true }])("does not pass the second bug %j", async (bug) => {
+    expect((await gate({ ...code, ...bug }, await recordEarlier(code))).status).not.toBe("known");
+  });
+
+  it("does not pass a bug that has replaced the known one", async () => {
+    expect((await gate({ forgetsSync: true }, await recordEarlier(code))).status).toBe("inconclusive");
+  });
 });
 
 it("calls nothing new at other seeds while the recorded runs are unchanged", async () => {

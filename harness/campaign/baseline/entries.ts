@@ -81,7 +81,7 @@ export function replayFor({ example }: BaselineEntry, { evidence }: CurrentEntry
  * may have hidden the known one.
  */
 export function conclusionOf({ result, error, story, seedsRepeat }: Replay): "same" | "gone" | "open" {
-  if (error === "reclassified" || result === "recurs") return "same";
+  if (result === "recurs") return "same";
   if (error === "renamed" || result === undefined || typeof result === "object") return "open";
   if (error !== "same") return "gone";
   if (result === "stale") return seedsRepeat === true ? "same" : "open";
@@ -92,7 +92,6 @@ export function conclusionOf({ result, error, story, seedsRepeat }: Replay): "sa
 /** Whether the entry accepts what was found. A field that the entry lacks accepts any value. */
 export function accepts(entry: BaselineEntry, found: CurrentEntry): boolean {
   const replay = replayFor(entry, found);
-  if (replay?.error === "reclassified") return true;
   if (!hasSameCheck(entry, found) || !coversOrigin(entry, found)) return false;
   if ((["code", "unjudged"] as const).some((key) => entry[key] !== undefined && entry[key] !== found[key])) return false;
   if (entry.signature === undefined) return true;

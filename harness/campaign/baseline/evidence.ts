@@ -17,13 +17,15 @@ export const exampleSchema = savedRunSchema.extend({
     losesWrites: z.literal(true).optional(),
     names: z.array(z.string()).optional(),
   }),
-  /** Up to 0.11.0: the seeds of its campaign, those that failed in any way, and the digest of the first of these. */
+  /** Releases up to 0.11.0 listed the failing seeds here. They are kept with the entry, and not compared. */
   seeds: z.strictObject({ first: seed, last: seed, failing: z.array(seed).min(1), digest: z.string() }).optional(),
 });
 
 export type Example = z.output<typeof exampleSchema>;
 
 export const recordedSeedsSchema = z.strictObject({
+  /** The edition in which these seeds ran. Releases up to 0.13.0 did not record it. */
+  edition: z.int().min(1).optional(),
   /** Between these two, every seed with the finding is listed. An entry that an update at other seeds has kept also lists its earlier ones. */
   first: seed,
   last: seed,
@@ -74,21 +76,24 @@ export interface Replay {
   readonly result: Recurrence | Unusable | undefined;
   /**
    * The failure's error beside the recorded ones. "related": another one, but the seed or the steps suggest the same bug. "renamed": they
-   * differ only where they name a message or a fact. "reclassified": the counterexample of an earlier release now has this error.
+   * differ only where they name a message or a fact.
    */
-  readonly error: "same" | "related" | "other" | "renamed" | "reclassified";
+  readonly error: "same" | "related" | "other" | "renamed";
   /** The failure's shrunk run beside the known one. "similar": the same signature, or most of its steps. Undefined if it was not shrunk. */
   readonly story?: "identical" | "similar" | "different" | undefined;
   /** Whether at least half of the recorded seeds still fail with their symptom. */
   readonly seedsRepeat?: boolean;
+  /** Whether another edition has saved the counterexample. */
+  readonly isOfOtherEdition?: boolean;
 }
 
 /** A sign in the seeds that a known bug does not account for all failures of its check. */
 export interface SeedDoubt {
-  /** "added" is only for the baselines of releases up to 0.11.0. */
-  readonly sign: "symptom" | "worse" | "replaced" | "added";
+  readonly sign: "symptom" | "worse" | "replaced";
   /** The seed that shows it best. */
   readonly seed: number;
+  /** For seeds that have got worse: all of them, beginning with `seed`. */
+  readonly seeds?: readonly number[];
   readonly why: string;
 }
 
@@ -122,8 +127,6 @@ export interface FindingNote {
   readonly seed: number;
   readonly doubt?: SeedDoubt | undefined;
   readonly later?: LaterFinding;
-  /** No entry has it, but the release that wrote the baseline did not look behind the known failure that it follows. */
-  readonly wasUnseen?: true;
   /** More of the recorded seeds fail than before, but too few for a doubt. */
   readonly rise?: { readonly before: number; readonly now: number; readonly seeds: SeedRange };
   /** Why a regression no longer tests its own check, and whether the baseline was updated since the regression was saved. */

@@ -7,6 +7,7 @@ import { z } from "zod";
 import { type Disruption, isDisruptionName, samplesOf, worstBy } from "../../check/servers/disruptions.ts";
 import { allowsNoFailure, amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts";
 import { limitName } from "../../scenario/index.ts";
+import { edition } from "../../scenario/stored/edition.ts";
 import type { FigureName, Limit, Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
 import { knownGapsOf, knownGapsSchema, newGaps } from "./gaps.ts";
@@ -27,6 +28,8 @@ const rowSchema = z.strictObject({
 
 /** The values are counts, or times in µs. */
 export const knownFiguresSchema = z.strictObject({
+  /** The edition that has measured them. Releases up to 0.13.0 did not record it. */
+  edition: z.int().min(1).optional(),
   baseSeed: whole,
   ...knownGapsSchema.shape,
   /** The digest of all its runs. Releases up to 0.11.0 did not record it. */
@@ -186,6 +189,7 @@ export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
   const names = exceededLimits(campaign).map(limitName);
   const limits = Object.fromEntries(names.map((name) => [name, campaign.figures[name]!]));
   return {
+    edition,
     baseSeed: campaign.baseSeed,
     ...knownGapsOf(campaign),
     runs: seedsOf(campaign).runs,

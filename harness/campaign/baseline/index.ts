@@ -21,7 +21,7 @@
  *
  * collect/ makes runs, and adds what they show to the campaign, as plain facts (evidence.ts). Everything else in this folder is pure:
  * subjects.ts pairs those facts with the entries, rules.ts rules on each subject, and this file adds up the rulings. update.ts makes the
- * next file. Reports only print the rulings.
+ * next file, and editions.ts says what the entries of an earlier release still show. Reports only print the rulings.
  *
  * ## Invariants
  *
@@ -50,10 +50,11 @@
 
 import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign, Failure } from "../campaign.ts";
+import { isOfOtherEdition } from "./editions.ts";
 import { figuresEntryOf, isComplete } from "./entries.ts";
 import { type FigureChange, isUnjudged, needsFigures } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
-import { missingEntries, remarkOnMissing } from "./fixed.ts";
+import { findMissing } from "./fixed.ts";
 import { type Rates, ratesOf } from "./rates.ts";
 import { type BaselineStatus, type RuleName, ruleOn, type Subject } from "./rules.ts";
 import { subjectsOf } from "./subjects.ts";
@@ -132,6 +133,10 @@ function remarksOf(campaign: Campaign, rulings: readonly Ruling[], entries: read
     remarks.push(
       `${file} has no figures of its limits, disruptions and undecided runs, so worse ones would pass; add them with --update-baseline`,
     );
+  if (statusOf(campaign, rulings) === "known" && isOfOtherEdition(figuresEntryOf(campaign, entries)?.figures))
+    remarks.push(
+      `an earlier version recorded it in ${file}, so its seeds show less about a second bug; record it again with --update-baseline`,
+    );
   return remarks.map((remark) => `${fullName(campaign.scenario)}: ${remark}`);
 }
 
@@ -173,12 +178,11 @@ export function compareWithBaseline(
     new Set(all.flatMap(({ campaign, status }) => (status === wanted ? campaign : [])));
   const byCampaign = <Item>(itemsOf: (one: (typeof all)[number]) => readonly Item[]) =>
     new Map(all.map((one) => [one.campaign, itemsOf(one)] as const).filter(([, items]) => items.length > 0));
-  const missing = missingEntries(campaigns, entries, bailed);
-  const fixed = missing.filter((entry) => remarkOnMissing(entry, campaigns, file) === undefined);
+  const missing = findMissing(campaigns, entries, file, bailed);
   const rates = campaigns.flatMap((campaign) => ratesOf(campaign, entries));
   const remarks = [
     ...all.flatMap(({ campaign, rulings }) => remarksOf(campaign, rulings, entries, file)),
-    ...missing.flatMap((entry) => remarkOnMissing(entry, campaigns, file) ?? []),
+    ...missing.remarks,
     ...remarksOnRates(rates, file, bailed),
   ];
   const rulings = all.flatMap((one) => one.rulings);
@@ -192,7 +196,7 @@ export function compareWithBaseline(
     partlyGuarded: byCampaign(({ status, rulings }) =>
       status === "known" ? [...new Set(rulings.flatMap(({ check, seed }) => (seed === undefined ? [] : check!)))] : [],
     ),
-    fixed: fixed.map(({ example: _example, seeds: _seeds, ...entry }) => entry),
+    fixed: missing.fixed.map(({ example: _example, seeds: _seeds, ...entry }) => entry),
     ...(remarks.length > 0 && { remarks }),
   };
 }

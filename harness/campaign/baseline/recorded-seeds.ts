@@ -4,8 +4,10 @@
  */
 
 import { circumstanceOf, plainSymptom, shapeInSymptom } from "../../run/failure/symptom.ts";
+import { edition } from "../../scenario/stored/edition.ts";
 import { countOf } from "../../text/count.ts";
 import { fisherPValue } from "../failure-rates.ts";
+import { isOfOtherEdition } from "./editions.ts";
 import type { Occurrence, RecordedSeeds, SampledFinding, SeedDoubt, SeedRange } from "./evidence.ts";
 
 /** So many failing seeds of a finding are listed, which takes about 70 kB. */
@@ -31,7 +33,7 @@ export function recordSeeds(
 ): RecordedSeeds {
   const last = Math.min([...seeds.keys()][maxListed - 1] ?? Number.POSITIVE_INFINITY, baseSeed + runs - 1);
   const listed = [...seeds].filter(([seed]) => seed <= last);
-  return { first: baseSeed, last, runs, symptoms: listsOf(listed, symptoms) };
+  return { edition, first: baseSeed, last, runs, symptoms: listsOf(listed, symptoms) };
 }
 
 /** The seeds of each of these symptoms, as the file has them. */
@@ -139,6 +141,11 @@ export class SeedComparison {
     return { before: this.before.size, now: this.now.size, lost, exact };
   }
 
+  /** Whether a recorded seed may give another run now, although the code is unchanged. */
+  get isOfOtherEdition(): boolean {
+    return this.records.some(isOfOtherEdition);
+  }
+
   /** Whether the known failures are unchanged, so that a shift of timing explains no difference. */
   get isSteady(): boolean {
     return this.context.timing === "steady" || (this.context.timing !== "shifted" && timingOf([this]) === "steady");
@@ -170,7 +177,8 @@ export class SeedComparison {
       // Another error of a check is rarely a matter of timing.
       const isOtherError = !symptoms.some((known) => errorIn(this.finding, known) === errorIn(this.finding, symptom));
       const seed = seeds.find((one) => !this.before.has(one)) ?? seeds[0]!;
-      const isCaused = (this.isSteady || isOtherError) && seeds.length > 1 && seeds.some((one) => this.isInBoth(one));
+      const isRepeated = !this.isOfOtherEdition && seeds.some((one) => this.isInBoth(one));
+      const isCaused = (this.isSteady || isOtherError) && seeds.length > 1 && isRepeated;
       const why = `${countOf(seeds.length, "run")} had the symptom "${symptom}", and no recorded run had it`;
       return {
         seed,
@@ -205,7 +213,7 @@ export class SeedComparison {
   /** Returns a doubt if most recorded seeds now pass, and others fail. Only a shift of timing can explain that. */
   replacedSeeds(): SeedDoubt | undefined {
     const [passing, added] = [changesFrom(this.before, this.now).only, changesFrom(this.now, this.before).only];
-    if (added.length === 0 || 2 * passing.length <= this.before.size) return undefined;
+    if (this.isOfOtherEdition || added.length === 0 || 2 * passing.length <= this.before.size) return undefined;
     const why = `${passing.length} of the ${countOf(this.before.size, "recorded seed")} no longer violate it, but this one now does`;
     return { sign: "replaced", seed: added[0]!, why };
   }
@@ -255,7 +263,8 @@ function doubtAbout(subject: string, { only, earlier }: Changes, better: Changes
     ...(earlier.length > 0 ? [`${countOf(earlier.length, "seed")} that showed it much later`] : []),
   ];
   const why = `${subject} has got worse in ${changes.join(" and ")} when the baseline was recorded, and better in ${sizeOf(better)}`;
-  return { sign: "worse", seed: [...only, ...earlier][0]!, why };
+  const seeds = [...only, ...earlier];
+  return { sign: "worse", seed: seeds[0]!, seeds, why };
 }
 
 function changesFrom(one: Occurrences, other: Occurrences): Changes {

@@ -17,13 +17,12 @@ const doubt = (sign: NonNullable<Subject["doubt"]>["sign"]): Subject => ({ ...li
 
 const subjects: Record<Exclude<RuleName, "listed">, readonly [BaselineStatus, Subject]> = {
   "rare-consequence": ["known", { ...unlisted, later }],
-  "unseen-by-release": ["known", { ...unlisted, wasUnseen: true }],
+  "earlier-version": ["inconclusive", { ...listed, lacksSymptoms: true }],
   "unchanged-code": ["inconclusive", { ...unlisted, isOnlyOtherSeed: true }],
   unlisted: ["new", unlisted],
   "counterexample-passes": ["new", { ...unlisted, replays: [{ ...recurs, result: "gone" }] }],
   "more-frequent": ["new", { ...listed, rates: rates(40) }],
   "worse-figures": ["new", { ...listed, figure: { check: "limit latency", sentence: "it was 9 s", isNew: true } }],
-  "added-seed": ["new", doubt("added")],
   "new-symptom": ["inconclusive", doubt("symptom")],
   "worse-seeds": ["inconclusive", doubt("worse")],
   "replaced-seeds": ["inconclusive", doubt("replaced")],
@@ -56,6 +55,13 @@ it.each([
   expect(ruleOn({ ...unlisted, later: { ...later, ...change } }).rule.name).toBe("unlisted");
 });
 
+it("calls nothing known, and nothing listed new, that another edition may explain", () => {
+  const passes: Subject = { ...unlisted, replays: [{ ...recurs, result: "gone", isOfOtherEdition: true }] };
+  const others = [subjects["more-frequent"][1], subjects["worse-figures"][1], listed, unlisted];
+  const names = [passes, ...others].map((subject) => ruleOn({ ...subject, isOfOtherEdition: true }).rule.name);
+  expect(names).toEqual(["earlier-version", "earlier-version", "earlier-version", "listed", "unlisted"]);
+});
+
 it("lets the seeds excuse no failure that the counterexample shows to be new", () => {
   expect(ruleOn({ ...doubt("worse"), ...subjects["counterexample-passes"][1] }).rule.status).toBe("new");
 });
@@ -71,7 +77,6 @@ it.each<[Partial<Replay>, string]>([
   [{ result: "stale", seedsRepeat: true }, "same"],
   [{ result: "stale", seedsRepeat: true, error: "renamed" }, "open"],
   [{ result: { error: "no such role" } }, "open"],
-  [{ result: undefined, error: "reclassified" }, "same"],
 ])("concludes from the replay %o: %s", (change, conclusion) => {
   expect(conclusionOf({ ...recurs, ...change })).toBe(conclusion);
 });

@@ -34,6 +34,10 @@ export interface Subject extends Partial<Omit<FindingNote, "kind">> {
   readonly isOnlyOtherSeed?: boolean;
   /** Whether runs were counted as a known stall after a short wait, although one like them has turned out differently. */
   readonly isRefutedStall?: true;
+  /** Whether the entries of its scenario are too old to be compared with it: see `lackSymptoms`. */
+  readonly lacksSymptoms?: boolean;
+  /** Whether another edition has recorded the rate or the figure with which it is compared. */
+  readonly isOfOtherEdition?: boolean;
 }
 
 export interface BaselineRule {
@@ -81,16 +85,14 @@ const rules = [
         : undefined,
   },
   {
-    name: "unseen-by-release",
-    status: "known",
+    name: "earlier-version",
+    status: "inconclusive",
     isForOlderFiles: true,
-    when: "The check is not listed, but it fails only after a known failure, where the release that wrote the baseline ended the run.",
+    when: "The scenario's entries are from 0.11.0 or earlier, and so have no symptoms. Or they are from another edition of the simulator, and `counterexample-passes`, `more-frequent` or `worse-figures` applies. See [the details](#baselines-of-earlier-versions).",
     history:
-      "A baseline of 0.11.0 lists an invariant. After an upgrade, runs go on, and show a stale read that was always there.",
-    action: "read the failure, and record it with --update-baseline",
-    reason: ({ wasUnseen }) =>
-      wasUnseen &&
-      "it follows a known failure, where the release that wrote the baseline did not look; record it with --update-baseline",
+      "Only seedquake was upgraded. Its simulator now gives other runs, in which the known bug is three times as frequent.",
+    action: "replay it, and if it is a known bug, record it again with --update-baseline",
+    reason: reasonOfEarlierVersion,
   },
   {
     name: "unchanged-code",
@@ -118,10 +120,7 @@ const rules = [
     when: "The check is listed, but its recorded counterexample now passes, also with other timing. The rule does not apply if the failure shrinks to the recorded story, or, after timers have changed, to one with the same signature or most of its steps.",
     history: "A commit fixes the known stale read and drops writes. Both bugs violate linearizability.",
     action: fixOrRecord,
-    reason: ({ isAccepted, replays = [] }) =>
-      isAccepted || replays.length === 0 || replays.some(isOpen)
-        ? undefined
-        : "the known counterexample no longer fails in the same way, even with other timing",
+    reason: counterexamplePasses,
   },
   {
     name: "more-frequent",
@@ -129,10 +128,7 @@ const rules = [
     when: "The check fails in at least twice as large a share of the scenario's own seeds as of all recorded ones, and chance does not explain that (Fisher's test, p < 0.001).",
     history: "A stale read in 8 of 40 runs is known. After a commit, all 40 fail.",
     action: fixOrRecord,
-    reason: ({ rates: { now, before, expected } = {}, file }) =>
-      now && before && expected && isWorse(expected, now)
-        ? `it is much more frequent: it is violated in ${now.failed} of ${now.runs} runs; ${file} has ${before.failed} of ${before.runs}`
-        : undefined,
+    reason: moreFrequent,
   },
   {
     name: "worse-figures",
@@ -140,16 +136,7 @@ const rules = [
     when: "A limit, a row of the standard disruptions, or the share of runs that test something is [clearly worse](#figures-that-count-as-worse).",
     history: "A power cut is known to lose a second of writes. After a commit, it loses all of them.",
     action: fixOrRecord,
-    reason: ({ figure }) => (figure?.isNew === true ? figure.sentence : undefined),
-  },
-  {
-    name: "added-seed",
-    status: "new",
-    isForOlderFiles: true,
-    when: "The recorded seeds all still fail, and the first gives the recorded run. Another seed fails too, with a story that differs from the known ones.",
-    history: "A baseline of 0.11.0 has no symptoms. A commit adds a bug that shows only in seeds that used to pass.",
-    action: fixOrRecord,
-    reason: ofSeeds("added"),
+    reason: worseFigure,
   },
   {
     name: "new-symptom",
@@ -224,6 +211,30 @@ export function ruleOn(
   throw new Error("the last rule of a baseline must always apply");
 }
 
+function counterexamplePasses({ isAccepted, replays = [] }: Subject): string | undefined {
+  if (isAccepted || replays.length === 0 || replays.some(isOpen)) return undefined;
+  return "the known counterexample no longer fails in the same way, even with other timing";
+}
+
+function moreFrequent({ rates, file }: Subject): string | undefined {
+  const { now, before, expected } = rates ?? {};
+  if (!(now && before && expected && isWorse(expected, now))) return undefined;
+  return `it is much more frequent: it is violated in ${now.failed} of ${now.runs} runs; ${file} has ${before.failed} of ${before.runs}`;
+}
+
+function worseFigure({ figure }: Subject): string | undefined {
+  return figure?.isNew === true ? figure.sentence : undefined;
+}
+
+function reasonOfEarlierVersion(subject: Subject): string | undefined {
+  const { lacksSymptoms, isOfOtherEdition, isAccepted, replays = [], file } = subject;
+  if (lacksSymptoms === true) return `${file} is from an earlier version, which recorded too little to rule out a second bug`;
+  const ofCounterexample = replays.some((replay) => replay.isOfOtherEdition) ? counterexamplePasses(subject) : undefined;
+  const ofCounts = isOfOtherEdition === true && isAccepted ? (moreFrequent(subject) ?? worseFigure(subject)) : undefined;
+  const reason = ofCounterexample ?? ofCounts;
+  return reason && `${reason}. But an earlier version recorded it, so the upgrade may be the cause`;
+}
+
 function isOpen(replay: Replay): boolean {
   return conclusionOf(replay) === "open";
 }
@@ -243,8 +254,7 @@ function remarkOnKnown({ replays = [], weakness, figure, rise, untested }: Subje
     const range = `seeds ${rise.seeds.baseSeed} to ${rise.seeds.baseSeed + rise.seeds.runs - 1}`;
     return `${rise.now} of the ${range} violate it, and ${rise.before} did; a shift of timing can explain that`;
   }
-  const remarks = replays.map(({ result, error }) => {
-    if (error === "reclassified") return `a known counterexample of an earlier version now fails in this way; ${recordAgain}`;
+  const remarks = replays.map(({ result }) => {
     if (result === "stale") return `the recorded seeds still fail as before. But ${isStale}; ${recordAgain}`;
     if (result !== "retimed") return "";
     return `its story resembles the known one. The known counterexample no longer fails, but timers have changed; ${recordAgain}`;

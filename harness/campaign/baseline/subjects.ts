@@ -2,6 +2,7 @@
 
 import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
+import { isOfOtherEdition } from "./editions.ts";
 import { accepts, type CurrentEntry, currentEntries, figuresEntryOf, replayFor } from "./entries.ts";
 import { compareGaps, compareLimits, compareRows, hasFigures } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
@@ -22,12 +23,16 @@ export function subjectsOf(campaign: Campaign, all: readonly BaselineEntry[], ra
     const own = { file, check, isAccepted: accepting.length > 0, replays, doubt: evidence?.doubt };
     if (failure === undefined) return own;
     const weakness = accepting[0] && weaknessOf(accepting[0], one, campaign, file);
-    return { ...own, seed: failure.seed, failure, weakness, rates: rates.find((rate) => rate.check === check) };
+    const age = {
+      lacksSymptoms: campaign.hasOutdatedEntries === true,
+      isOfOtherEdition: entries.some((entry) => entry.check === check && isOfOtherEdition(entry.seeds)),
+    };
+    return { ...own, ...age, seed: failure.seed, failure, weakness, rates: rates.find((rate) => rate.check === check) };
   });
   const notes = (campaign.findingNotes ?? []).map(({ kind, ...note }) => ({
     file,
     check: kind,
-    isAccepted: (note.later ?? note.wasUnseen) === undefined,
+    isAccepted: note.later === undefined,
     ...note,
   }));
   const changes =
@@ -37,7 +42,13 @@ export function subjectsOf(campaign: Campaign, all: readonly BaselineEntry[], ra
   const refuted = campaign.unconfirmedStalls?.find(({ isRefuted }) => isRefuted);
   return [
     ...[...found, ...notes].map((subject) => ({ ...subject, isOnlyOtherSeed: isOnlyOtherSeed(subject.seed) })),
-    ...changes.map((figure) => ({ file, check: figure.check, isAccepted: true, figure })),
+    ...changes.map((figure) => ({
+      file,
+      check: figure.check,
+      isAccepted: true,
+      figure,
+      isOfOtherEdition: isOfOtherEdition(figures),
+    })),
     ...(refuted && found.length > 0
       ? [{ file, check: "liveness", seed: refuted.seeds[0]!, isAccepted: true, isRefutedStall: true } as const]
       : []),

@@ -17,11 +17,11 @@ import {
   rulingsOf,
   updateBaseline,
 } from "../../campaign/baseline/index.ts";
+import { currentCause } from "../../campaign/baseline/unmasked-causes.ts";
 import { whyKept } from "../../campaign/baseline/update.ts";
 import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import type { CampaignOptions } from "../../campaign/options.ts";
-import { currentCause } from "../../compat/unmasked-causes.ts";
 import { readText } from "../../project/load.ts";
 import { updateFile } from "../../project/write-file.ts";
 import { causesOf, qualifiedCheck } from "../../run/failure/identity.ts";

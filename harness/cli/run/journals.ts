@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
+import { earlierCampaign, isOfAnotherVersion } from "../../campaign/journal/earlier-journals.ts";
 import { describeInputChange, stateOf } from "../../campaign/journal/input-state.ts";
 import {
   type Asked,
@@ -22,7 +23,6 @@ import type { MergeResult } from "../../campaign/journal/merge.ts";
 import type { Shard } from "../../campaign/journal/slices.ts";
 import type { CampaignOptions } from "../../campaign/loop.ts";
 import { describeImageChanges, findImageMismatch, type ImageHolder } from "../../campaign/servers/journal/images.ts";
-import { earlierCampaign, isOfAnotherVersion } from "../../compat/earlier-journals.ts";
 import { fullName, type Scenario } from "../../scenario/index.ts";
 import { type Inputs, joinInputs } from "../../scenario/inputs.ts";
 import { complain } from "../terminal.ts";

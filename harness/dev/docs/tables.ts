@@ -97,7 +97,7 @@ export function kubernetesTables(): string {
 export function baselineRulesText(): string {
   const rows = baselineRules.map(({ name, status, isForOlderFiles }) => [
     `[${code(name)}](#${name})`,
-    `${status}${isForOlderFiles ? ", only with a baseline of 0.11.0 or earlier" : ""}`,
+    `${status}${isForOlderFiles ? ", only with a baseline of an earlier version" : ""}`,
   ]);
   const sections = baselineRules.map(({ name, status, when, history, action }) => {
     const next = action.replace(/--[\w-]+/g, code);

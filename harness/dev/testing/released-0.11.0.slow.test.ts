@@ -8,7 +8,10 @@ import { project } from "../../hosts/live/testing/project.ts";
 const { folder, run, start } = project();
 cpSync(join(import.meta.dirname, "released/0.11.0"), folder, { recursive: true });
 
-it("a baseline still knows both failures", async () => {
+it("a baseline asks for an update, and then knows both failures", async () => {
+  const outdated = await run("toy.yaml", "--baseline", "baseline.json");
+  expect(outdated).toEqual({ status: 3, said: expect.stringContaining("(rule earlier-version)") });
+  expect((await run("toy.yaml", "--baseline", "baseline.json", "--update-baseline")).said).toContain("2 known failures");
   expect(await run("toy.yaml", "--baseline", "baseline.json")).toEqual({ status: 0, said: expect.stringContaining("2 known") });
 });
 

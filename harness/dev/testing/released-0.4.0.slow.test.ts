@@ -49,14 +49,9 @@ describe("a baseline with counts", () => {
   const gate = (...flags: string[]) =>
     seedquake("run", "scenarios/mirror.yaml", "--baseline", "baseline.json", "--workers", "1", "--futures", "1", ...flags);
 
-  it("accepts the failure that it knows, by its signature", async () => {
-    expect(await gate()).toEqual([0, expect.stringContaining("1 known")]);
-  });
-
-  it("rejects that failure when it has become much more frequent", async () => {
-    edit("scenarios/mirror.yaml", "operations: 5,", "operations: 60,");
-    edit("scenarios/mirror.yaml", "[tolerated]", "[{ partition: n3, at: 10ms, for: 4s }]");
-    expect(await gate("--shrink", "none")).toEqual([1, expect.stringMatching(/much more frequent.*baseline\.json has 15 of 60/)]);
+  it("asks for an update, which keeps the failure known", async () => {
+    expect(await gate()).toEqual([3, expect.stringContaining("(rule earlier-version)")]);
+    expect(await gate("--update-baseline")).toEqual([0, expect.stringContaining("1 known")]);
   });
 });
 

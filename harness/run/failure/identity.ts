@@ -29,10 +29,10 @@
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import type { Violation } from "../../check/checkers/violation.ts";
-import { releasedSentence } from "../../compat/released-sentences.ts";
 import { finish, hashText } from "../../sim/index.ts";
 import { exitCause, findingIdOf } from "../../sim/model/finding-id.ts";
 import { isAssertionCode } from "../../sim/servers/assertions.ts";
+import { releasedSentence } from "./released-sentences.ts";
 
 export { exitCause, findingIdOf };
 

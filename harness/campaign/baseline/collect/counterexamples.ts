@@ -1,8 +1,7 @@
 /** Replays the counterexamples of a baseline on the current code, and compares the stories of failures with theirs. */
 
 import { type Fingerprint, missingShare, type Recurrence } from "../../../run/failure/fingerprint.ts";
-import { exitCause, qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
-import { sameKind } from "../../../run/failure/shrink/search.ts";
+import { qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
 import { shapeIn } from "../../../run/failure/signature.ts";
 import { shapeOfSymptom } from "../../../run/failure/symptom.ts";
 import { withKnown } from "../../../run/known-findings.ts";
@@ -11,6 +10,7 @@ import type { Scenario } from "../../../scenario/index.ts";
 import { loadSavedRun, savedRunOf, type Unusable } from "../../../scenario/saved-runs.ts";
 import { withViolatedCheck } from "../../../scenario/stored/edition.ts";
 import type { Campaign, Failure } from "../../campaign.ts";
+import { isOfOtherEdition } from "../editions.ts";
 import { coversOrigin, fieldsOf } from "../entries.ts";
 import type { Example, Replay } from "../evidence.ts";
 import type { BaselineEntry } from "../file.ts";
@@ -47,15 +47,13 @@ export class Comparer {
     for (const known of candidates) {
       const error = hasShape(known, failure.violation) ? "same" : mayBeOtherSymptom(known, failure, found) ? "related" : "other";
       const story = found && compareStories(known, failure, found);
-      if (error !== "other") replays.set(known.example, { result: await this.recurrenceOf(known, start), error, story });
+      const compared = { error, story, isOfOtherEdition: isOfOtherEdition(known.example.run) } as const;
+      if (error !== "other") replays.set(known.example, { result: await this.recurrenceOf(known, start), ...compared });
       else if (found === undefined) replays.set(known.example, { result: undefined, error });
     }
     for (const known of this.known.filter(isRecorded))
       if (differsInNames(known, failure) && (await this.recurrenceOf(known, start)) === "stale")
         replays.set(known.example, { result: "stale", error: "renamed" });
-    for (const { example } of this.known)
-      if (example !== undefined && !replays.has(example) && (await this.isReclassified(example, failure)))
-        replays.set(example, { result: undefined, error: "reclassified" });
     return replays;
   }
 
@@ -113,24 +111,12 @@ export class Comparer {
     return found?.losesWrites === true && found.needsFaults;
   }
 
-  /** Whether the shrunk story differs from every known one, in its signature, its steps or what it needs. */
-  async differsFromKnown(failure: Failure): Promise<boolean> {
+  /** Whether the shrunk story has the signature or most of the steps of a known one, and needs no further lost write. */
+  async hasKnownStory(failure: Failure): Promise<boolean> {
     const found = await this.fingerprintOf(failure);
-    const candidates = this.candidatesFor(failure);
-    const isSame = ({ signature, example: { fingerprint } }: Recorded): boolean =>
-      signature === failure.signature &&
-      fingerprint.needsFaults === found!.needsFaults &&
-      !losesMore(fingerprint, found!) &&
-      resembles(fingerprint, found!);
-    return found !== undefined && candidates.length > 0 && !candidates.some(isSame);
-  }
-
-  /** Up to format 5, the same death of a server may have violated another check, such as liveness. */
-  private async isReclassified(example: Example, { scenario: explicit, violation }: Failure): Promise<boolean> {
-    if (exitCause(violation) === undefined || Number(example.run["format"]) > 5) return false;
-    const scenario = this.load(example, explicit.start);
-    if ("error" in scenario) return false;
-    return sameKind((await this.runner.seed(scenario, scenario.explicit!.seed))?.violation, violation);
+    const isKnown = (known: Recorded): boolean =>
+      compareStories(known, failure, found!) !== "different" && !losesMore(known.example.fingerprint, found!);
+    return found !== undefined && this.candidatesFor(failure).some(isKnown);
   }
 
   async exampleOf(failure: Failure): Promise<Example | undefined> {
@@ -217,11 +203,10 @@ function compareStories({ signature, example }: Recorded, failure: Failure, foun
  * if its seed is new and its story has the known steps. Other checks name a cause, such as an error's type, so theirs must be equal.
  */
 function mayBeOtherSymptom(known: Recorded, { seed, violation }: Failure, found: Fingerprint | undefined): boolean {
-  const { example, seeds: recorded } = known;
-  const seeds = recorded === undefined ? example.seeds : { ...recorded, failing: [...occurrencesIn([recorded]).keys()] };
+  const { example, seeds } = known;
   // Shrinking may have changed the way in which this very seed fails.
-  if (found === undefined) return violation.code === undefined && seeds?.failing.includes(seed) === true;
-  const isNewSeed = seeds !== undefined && (seed < seeds.first || seed > seeds.last);
+  if (found === undefined) return violation.code === undefined && occurrencesIn([seeds]).has(seed);
+  const isNewSeed = seeds !== undefined && (seed < seeds.first || seed > seeds.last || isOfOtherEdition(seeds));
   return violation.family === "invariant" && isNewSeed && resembles(example.fingerprint, found);
 }
 

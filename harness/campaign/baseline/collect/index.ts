@@ -4,6 +4,7 @@ import { bareCheck } from "../../../run/failure/identity.ts";
 import type { FindingId } from "../../../sim/model/finding-id.ts";
 import type { Campaign } from "../../campaign.ts";
 import { compareFailures } from "../../failure-groups.ts";
+import { lackSymptoms } from "../editions.ts";
 import { figuresEntryOf } from "../entries.ts";
 import type { BaselineEntry } from "../file.ts";
 import { rulingsOf } from "../index.ts";
@@ -46,6 +47,7 @@ export async function withEvidence(
   if (campaign.verdict !== "violation" || campaign.scenario.live === true || campaign.coverage !== undefined) return campaign;
   const known = entries.filter(({ check, verdict }) => verdict === "violation" && check !== undefined);
   if (known.length === 0 && !records) return campaign;
+  if (!records && lackSymptoms(entries)) return { ...campaign, hasOutdatedEntries: true };
   const own = await listFindings(runner, campaign, patternsOf(known));
   // Without evidence, the signatures alone would decide.
   if (own === undefined) return { ...campaign, verdict: "interrupted" };

@@ -5,6 +5,7 @@ import { shapeIn } from "../../../run/failure/signature.ts";
 import { isAfterLoss, plainSymptom, shapeOfSymptom } from "../../../run/failure/symptom.ts";
 import type { NearbySearch } from "../../../run/servers/failure/nearby.ts";
 import { loadSavedRun, type Unusable } from "../../../scenario/saved-runs.ts";
+import { edition } from "../../../scenario/stored/edition.ts";
 import { countOf } from "../../../text/count.ts";
 import type { Campaign, Failure } from "../../campaign.ts";
 import { idOf } from "../../failure-groups.ts";
@@ -73,7 +74,7 @@ function ranOf(campaign: Campaign, range: SeedRange): Sample {
 /** Whether a new entry takes the place of this one: it has the same error, and the same story or a symptom, or that is all one can compare. */
 function isRecordedAgain(bug: MissingBug, current: readonly CurrentEntry[]): boolean {
   const { entry, found } = bug;
-  if (current.some((one) => ["renamed", "reclassified"].includes(replayFor(entry, one)?.error ?? ""))) return true;
+  if (current.some((one) => replayFor(entry, one)?.error === "renamed")) return true;
   const symptoms = ownSymptoms(entry, bug.siblings).map(plainSymptom);
   return found.some(({ signature, evidence }) => {
     if (signature !== undefined && entry.signature !== undefined && shapeIn(signature) !== shapeIn(entry.signature)) return false;
@@ -120,7 +121,7 @@ function compareSeeds(bug: MissingBug, sample: Sample): Partial<RemainingBug> {
     : seed !== undefined
       ? `its recorded seed ${seed} still violates the check, with another symptom. To record that, update with --seed ${seed}`
       : undefined;
-  return why === undefined ? { seeds: keep([]) } : { why, seeds: keep([...recorded]) };
+  return why === undefined ? { seeds: keep([]) } : { why, seeds: { ...keep([...recorded]), edition: entry.seeds!.edition } };
 }
 
 /**
@@ -137,7 +138,7 @@ function seedsToKeep(
   const listed = occurrencesIn(records);
   const kept = seeds.filter(([seed, { symptom }]) => listed.get(seed)?.symptom !== symptom);
   const symptoms = listsOf(kept, [...new Set([...own, ...kept.map(([, { symptom }]) => symptom)])]);
-  return { ...(records[0] ?? { first: baseSeed, last: baseSeed + runs - 1, runs }), symptoms };
+  return { ...(records[0] ?? { edition, first: baseSeed, last: baseSeed + runs - 1, runs }), symptoms };
 }
 
 /** Undefined if the counterexample passes, or if there is none. */

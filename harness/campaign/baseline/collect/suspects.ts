@@ -3,13 +3,11 @@
  * of its own, so that the reports tell its story. One such seed is enough to fail the gate, so no further one is shrunk after it.
  */
 
-import { couldSee, seedsAddedSince } from "../../../compat/earlier-baselines.ts";
 import { circumstanceOf, isAfterLoss, isBeforeFaults, plainSymptom } from "../../../run/failure/symptom.ts";
 import type { Campaign, ExaminedCampaign, Failure } from "../../campaign.ts";
 import { idOf } from "../../failure-groups.ts";
 import { hasFailureRates } from "../../failure-rates.ts";
 import type { FailureEvidence, FindingNote, LaterFinding, SampledFinding, SeedDoubt } from "../evidence.ts";
-import { seedsOf } from "../figures.ts";
 import type { BaselineEntry } from "../file.ts";
 import { rulingsOf } from "../index.ts";
 import { KnownSeeds } from "../known-seeds.ts";
@@ -23,8 +21,8 @@ import type { Runner } from "./runner.ts";
 
 /** So many seeds of a scenario are shrunk to settle a doubt. A further doubt stands. */
 const maxShrunk = 6;
-/** How many seeds that fail only now are shrunk, for a baseline of an earlier release. */
-const maxAddedSeeds = 3;
+/** So many of the seeds that have got worse are shrunk, if another edition has recorded them. */
+const maxWorseSeeds = 3;
 
 export class Suspects {
   private readonly campaign: ExaminedCampaign;
@@ -64,17 +62,11 @@ export class Suspects {
     this.unlisted.push(...unlisted.filter((finding) => this.isReported(finding)));
     for (const finding of unlisted) if (!this.isReported(finding)) await this.examineUnlisted(finding);
     for (const finding of sample.findings) if (!unlisted.includes(finding)) await this.examineListed(finding);
-    if (!this.listsSeeds) await this.findAdded();
     return { failures: this.failures, evidence, findingNotes: this.notes };
   }
 
   private get further(): FurtherFailures {
     return new FurtherFailures(this.runner, { ...this.campaign, findings: this.all.sample.findings });
-  }
-
-  /** Releases up to 0.11.0 recorded only the first finding of a run, with few exceptions. */
-  private get listsSeeds(): boolean {
-    return this.known.some(({ seeds }) => seeds !== undefined);
   }
 
   /** Whether further runs could not make the gate green. */
@@ -99,6 +91,18 @@ export class Suspects {
     return comparison?.worseSeeds() ?? comparison?.addedSeeds();
   }
 
+  /** Like `worseningOf`. Another edition may explain that seeds have got worse, so they then count only if one has an unknown story. */
+  private async unexplainedWorseningOf(finding: SampledFinding): Promise<SeedDoubt | undefined> {
+    const doubt = this.worseningOf(finding);
+    const comparison = this.all.comparisonOf(finding);
+    if (doubt === undefined || comparison?.isOfOtherEdition !== true) return doubt;
+    for (const seed of doubt.seeds!.slice(0, maxWorseSeeds)) {
+      const failure = await this.further.at(seed, finding, comparison.symptoms);
+      if (failure === undefined || !(await this.comparer.hasKnownStory(failure))) return { ...doubt, seed };
+    }
+    return undefined;
+  }
+
   /** Adds a failure to the result, with the replays of the known counterexamples. */
   private async report(failure: Failure, doubt?: SeedDoubt): Promise<void> {
     const finding = this.campaign.findings.find((one) => isFailureOf(failure, one));
@@ -121,13 +125,6 @@ export class Suspects {
     // What always comes with a new finding would only repeat its report.
     if (seeds.every((seed) => this.unlisted.some((other) => other.seeds.has(seed)))) return;
     const beside = this.all.sample.findings.filter((other) => other !== finding && other.seeds.has(seeds[0]!));
-    const earlier = beside.filter((other) => this.own.entriesOf(other).length > 0).map(({ violation }) => violation);
-    const formats = this.known.flatMap(({ example }) => (example === undefined ? [] : Number(example.run["format"])));
-    // A regression that names its scenario is newer than such a baseline, and its own check always counts.
-    const { scenario: origin, violated } = this.campaign.scenario.recorded ?? {};
-    const mayBeUnseen = !this.listsSeeds && (origin === undefined || violated !== finding.id.check);
-    if (mayBeUnseen && !couldSee(finding.violation, earlier, this.campaign.failures[0]!.run.story === "servers", formats))
-      return this.note(finding, { wasUnseen: true });
     const failure = await this.further.of(finding);
     const failing = new Set(this.all.sample.findings.flatMap((one) => [...one.seeds.keys()])).size;
     const later: LaterFinding = {
@@ -158,7 +155,7 @@ export class Suspects {
     if (comparison === undefined || this.hasObjection) return;
     const symptoms = comparison.otherSymptoms();
     // If chance does not explain a doubt, no story can clear it.
-    const firm = symptoms.find(({ mayBeChance }) => !mayBeChance) ?? this.worseningOf(whole);
+    const firm = symptoms.find(({ mayBeChance }) => !mayBeChance) ?? (await this.unexplainedWorseningOf(whole));
     if (firm !== undefined) return this.reportDoubt(firm, whole, await this.storyOf(firm.seed, whole, comparison));
     for (const doubt of symptoms) if (!this.hasObjection) await this.settle(doubt, finding, comparison);
     if (!this.hasObjection) await this.checkReplaced(finding, comparison);
@@ -233,23 +230,5 @@ export class Suspects {
     // Without a counterexample there is no story to compare. Some seed must still fail in a recorded circumstance.
     const circumstances = recorded.map(circumstanceOf);
     return [...finding.seeds.values()].some((one) => circumstances.includes(circumstanceOf(one.symptom)));
-  }
-
-  /** Such a baseline has no symptoms. A seed that fails only now counts if the known failures are unchanged, and its story differs. */
-  private async findAdded(): Promise<void> {
-    const { campaign, runner, further } = this;
-    const recorded = this.known.find(({ example }) => example?.seeds !== undefined)?.example?.seeds;
-    if (recorded === undefined || !hasFailureRates(campaign) || this.hasObjection) return;
-    const failing = campaign.findings.flatMap(({ seeds }) => [...seeds.keys()]);
-    const added = seedsAddedSince(recorded, failing, seedsOf(campaign));
-    if (added.length === 0 || (await runner.seed(campaign.scenario, recorded.failing[0]!))?.digest !== recorded.digest) return;
-    // Shrinking may end at the known bug, so several seeds are tried.
-    for (const seed of added.slice(0, maxAddedSeeds)) {
-      const failure = await further.at(seed, campaign.findings.find(({ seeds }) => seeds.has(seed))!);
-      if (failure === undefined || !(await this.comparer.differsFromKnown(failure))) continue;
-      const why =
-        "this seed passed when the baseline was recorded, the known failures are unchanged, and its story differs from theirs";
-      return this.report(failure, { sign: "added", seed, why });
-    }
   }
 }

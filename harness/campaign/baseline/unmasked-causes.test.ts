@@ -1,7 +1,7 @@
 /** The causes of baselines that were recorded before a password was masked. */
 
 import { expect, it } from "vitest";
-import { Secrets } from "../text/secrets.ts";
+import { Secrets } from "../../text/secrets.ts";
 import { currentCause } from "./unmasked-causes.ts";
 
 const { mask } = new Secrets([{ PASSWORD: "plum-tree" }]);

@@ -1,6 +1,6 @@
 /** A baseline of an earlier release may quote a password that is masked now, and must still match. */
 
-import type { Mask } from "../text/secrets.ts";
+import type { Mask } from "../../text/secrets.ts";
 
 /** A cause has either a secret's name or # in its place, depending on the other words. */
 function withoutNames(cause: string): string {
