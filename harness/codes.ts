@@ -142,6 +142,7 @@ export const codes = [
   "no-wrong-variants",
   "init",
   "test-command",
+  "no-sandbox",
   "not-raced",
 
   // Files, folders and code of your own

@@ -1,8 +1,7 @@
 /** The public API of the package: run scenarios, check histories, and write protocols, workloads and faults. */
 
 import type { Campaign, Suite as SuiteOf } from "./campaign/campaign.ts";
-import { runFiles } from "./campaign/files.ts";
-import type { InProcessOptions } from "./campaign/in-process.ts";
+import { type RunFilesOptions, runFiles } from "./campaign/files.ts";
 import type { Scenario } from "./worlds/scenario.ts";
 
 export type { Campaign, Failure } from "./campaign/campaign.ts";
@@ -51,7 +50,7 @@ const registry = new URL(`./registry.${import.meta.url.endsWith(".ts") ? "ts" : 
 /**
  * Runs all scenarios of a file, a folder or a glob in this thread, with what they name by path: one campaign for each case, in
  * order. For tests: `expect(campaign.verdict).toBe("as expected")`.
- * @throws an Error with a sentence about the file
+ * @throws an Error with a sentence about the file, also if its real processes need a sandbox and none works
  */
-export const runScenarios = (path: string | URL, options?: InProcessOptions): Promise<readonly Campaign[]> =>
+export const runScenarios = (path: string | URL, options?: RunFilesOptions): Promise<readonly Campaign[]> =>
   runFiles(registry, path, options);

@@ -112,7 +112,7 @@ const knowServers: Readonly<Record<string, string>> = {
   run: `alerts failure/fingerprint failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
     failure/shrink/simpler failure/shrink/times failure/signature failure/identity kinds metrics/figures
     metrics/holders metrics/kinds prepare reruns reruns/caches run`,
-  project: "inputs user-bundle user-modules",
+  project: "inputs start-check user-bundle user-modules",
   campaign: `campaign dispatch executors/executor executors/masked-results executors/pool executors/tasks executors/this-thread
     executors/worker expectation baseline/collect/missing-bugs baseline/collect/remeasure baseline/figures baseline/fixed journal/merge journal/slices
     journal/writer kinds queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes

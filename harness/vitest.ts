@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Executor } from "./campaign/executors/executor.ts";
 import { openExecutor } from "./campaign/executors/open.ts";
+import { consentOf, type IsolationOption } from "./campaign/files.ts";
 import { runCampaign } from "./campaign/run-campaign.ts";
 import { FormatError, initialState } from "./check/formats/index.ts";
 import { HistoryError, type Model, models } from "./check/index.ts";
@@ -17,6 +18,7 @@ import { explanation, type Judged } from "./cli/check/check-lines.ts";
 import { BaselineGate } from "./cli/run/baseline.ts";
 import { setting } from "./cli/setting.ts";
 import { catalogueFor, findScenarioFiles, inOrder, LoadError, readAny } from "./project/load.ts";
+import { checkRealProcesses } from "./project/start-check.ts";
 import { failureLines, noPaint, reportedFailures } from "./report/index.ts";
 import { argument } from "./report/words/names.ts";
 import { baselineLines, gateReason, gateVerdict } from "./report/words/sentences.ts";
@@ -28,7 +30,7 @@ import { fullName, type Scenario } from "./worlds/scenario.ts";
 
 const registry = new URL("./registry.js", import.meta.url).href;
 
-export interface ScenarioTests {
+export interface ScenarioTests extends IsolationOption {
   /** Default 1. */
   readonly seed?: number;
   /** Instead of the scenario's own number. */
@@ -49,21 +51,24 @@ export interface ScenarioTests {
  *     await scenarios(new URL("./scenarios", import.meta.url));
  *
  * A test fails with the story of the violation and the command that repeats it; its report is attached.
- * @throws ScenarioError, LoadError, BaselineError or UserModuleError, with a sentence about the file
+ * @throws ScenarioError, LoadError, BaselineError, NoSandboxError or UserModuleError, with a sentence about the file
  */
 export async function scenarios(paths: string | URL | readonly (string | URL)[], options: ScenarioTests = {}): Promise<void> {
   const list = (Array.isArray(paths) ? paths : [paths]) as readonly (string | URL)[];
   const asked = list.map(pathOf);
   const gate = gateOf(options);
   const files = findScenarioFiles(asked);
-  const catalogue = await catalogueFor(registry, files);
+  const catalogue = await catalogueFor(registry, files, false, true, consentOf(options));
+  // As on the command line, a live scenario runs only where its very file is named.
+  const isNamed = (file: string): boolean => asked.some((path) => relative(path, file) === "");
+  const byFile = inOrder(files).map((file) => [file, readAny(file, catalogue)] as const);
+  for (const [file, all] of byFile) if (isNamed(file)) checkRealProcesses(all, catalogue);
   let executor: Executor | undefined;
   afterAll(() => executor?.close());
-  for (const file of inOrder(files)) {
+  for (const [file, all] of byFile) {
     describe(file.replaceAll("\\", "/"), () => {
-      for (const scenario of readAny(file, catalogue)) {
-        // As on the command line, a live scenario runs only where its very file is named.
-        const isLeftOut = scenario.live === true && !asked.some((path) => relative(path, file) === "");
+      for (const scenario of all) {
+        const isLeftOut = scenario.live === true && !isNamed(file);
         test.skipIf(isLeftOut)(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate, signal }) => {
           executor ??= openExecutor({ workers: options.workers ?? 1, registry, own: catalogue.own });
           const own = executor;

@@ -4,12 +4,14 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
 import { catalogueFor, findScenarioFiles, LoadError, readScenario, textIfReadable } from "../project/load.ts";
+import { checkRealProcesses } from "../project/start-check.ts";
 import { withoutSupportingFiles } from "../project/supporting-files.ts";
 import { argument, shellQuote } from "../report/words/names.ts";
 import { type Catalogue, isCase, type Scenario } from "../scenario/index.ts";
 import { closest } from "../text/suggest.ts";
 import type { ScenarioHead } from "../worlds/scenario.ts";
 import { registry } from "./command.ts";
+import { givenConsent, withConsent } from "./consent.ts";
 import { UsageError } from "./usage.ts";
 
 /** For the help. */
@@ -44,16 +46,26 @@ export function openScenario(what: string): OpenedScenario {
   throw new LoadError(`${what}: expected a scenario file, found nothing; ${suggestFile(what)}`, "no-such-file");
 }
 
-/** A single scenario, with all that it names. `chosen`: the value of --case. The other arguments are those of `catalogueFor`. */
-export async function loadNamed(
-  what: string,
-  chosen?: string,
-  isLive = false,
-  makesRuns = true,
-): Promise<{ file: string; catalogue: Catalogue; scenario: Scenario }> {
+interface LoadedScenario {
+  readonly file: string;
+  readonly catalogue: Catalogue;
+  readonly scenario: Scenario;
+}
+
+/** A single scenario, for a command that does not run it. `chosen`: the value of --case. The other arguments are those of `catalogueFor`. */
+export async function loadToRead(what: string, chosen?: string, isLive = false, makesRuns = true): Promise<LoadedScenario> {
   const { file, case: own = chosen } = openScenario(what);
-  const catalogue = await catalogueFor(registry, [file], isLive, makesRuns);
+  const catalogue = await catalogueFor(registry, [file], isLive, makesRuns, givenConsent());
   return { file, catalogue, scenario: readScenario(file, catalogue, own) };
+}
+
+/** Like `loadToRead`, for a scenario that will run. @throws NoSandboxError if its real processes may not start */
+export function loadNamed(what: string, chosen?: string, isLive = false, makesRuns = true): Promise<LoadedScenario> {
+  return withConsent(async () => {
+    const loaded = await loadToRead(what, chosen, isLive, makesRuns);
+    checkRealProcesses([loaded.scenario], loaded.catalogue);
+    return loaded;
+  });
 }
 
 /** The files of any number of arguments. `includes`: whether an argument chose this scenario, as a name may mean a single case. */

@@ -13,6 +13,7 @@ import { TrendError } from "../report/studies/trend.ts";
 import { ReportError } from "../report/write.ts";
 import { SecretError } from "../run/servers/secrets.ts";
 import { problemLine, ScenarioError } from "../scenario/index.ts";
+import { NoSandboxError } from "../worlds/consent.ts";
 import { complain } from "./terminal.ts";
 import { UsageError } from "./usage.ts";
 
@@ -41,6 +42,7 @@ const userErrors = [
   UnfinishedRunError,
   QueueError,
   SecretError,
+  NoSandboxError,
 ];
 
 export function isUserError(error: unknown): error is Error {

@@ -22,6 +22,7 @@ import { type FailureRecord, loadRecord } from "../scenario/saved-runs.ts";
 import { readYaml } from "../scenario/text/yaml.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { workloads as coreWorkloads } from "../workloads/index.ts";
+import type { Consent } from "../worlds/consent.ts";
 import { fullName, type Scenario } from "../worlds/scenario.ts";
 import { importModule } from "./import-module.ts";
 import { placesOf } from "./places.ts";
@@ -63,16 +64,17 @@ export function textIfReadable(file: string): string | undefined {
 
 /**
  * The catalogue for these scenario files. `isLive`: apps run on real processes. `makesRuns`: false if only workers will run them, so that
- * this thread need not load their databases. @throws UserModuleError
+ * this thread need not load their databases. `consent`: see `checkRealProcesses`. @throws UserModuleError, NoSandboxError
  */
 export async function catalogueFor(
   registry: string,
   files: readonly string[],
   isLive = false,
   makesRuns = true,
+  consent?: Consent,
 ): Promise<Catalogue> {
   const { workloads } = await catalogueFrom(registry);
-  return catalogueFrom(registry, await bundleUserModules(withRegressions(files), workloads, isLive), makesRuns);
+  return catalogueFrom(registry, await bundleUserModules(withRegressions(files), workloads, isLive, true, consent), makesRuns);
 }
 
 /** A catalogue with which these scenario files can be read, but not run. It builds no Go package. @throws UserModuleError */

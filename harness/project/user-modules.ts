@@ -13,6 +13,7 @@ import type { PlatformApp } from "../scenario/servers/platform.ts";
 import { appPaths, documentPaths, type ExportedModule, exportKey, programPaths } from "../scenario/user-files.ts";
 import { withLf } from "../text/line-ends.ts";
 import type { Workload } from "../workloads/workload.ts";
+import type { Consent } from "../worlds/consent.ts";
 import { ExportError } from "./git-export.ts";
 import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
 import { canonical, hasCode, placesOf } from "./places.ts";
@@ -27,6 +28,7 @@ export async function bundleUserModules(
   workloads: readonly Workload[],
   isLive = false,
   compiles = true,
+  consent?: Consent,
 ): Promise<OwnFiles | undefined> {
   const names: Record<string, Record<string, string>> = {};
   const found = new Map<string, string>();
@@ -73,7 +75,7 @@ export async function bundleUserModules(
   if (found.size === 0) return undefined;
   const apps = await prepareApps(
     new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
-    { isLive, compiles, platformApps: composed.apps, records, namedAsApps },
+    { isLive, compiles, platformApps: composed.apps, records, namedAsApps, consent },
     olds,
   );
   const bundled = await bundleFiles(
@@ -91,6 +93,7 @@ export async function bundleUserModules(
     images: [...apps.values()].flatMap(({ usedImages = [] }) => usedImages),
     exported: olds.exported,
     platformApps: composed.apps,
+    consent,
   };
 }
 
@@ -193,6 +196,7 @@ async function prepareApps(
     readonly platformApps: Readonly<Record<string, PlatformApp>>;
     readonly records: InputRecords;
     readonly namedAsApps: ReadonlySet<string | undefined>;
+    readonly consent: Consent | undefined;
   },
   olds: OldModules,
 ): Promise<Apps> {
@@ -212,7 +216,7 @@ async function prepareApps(
     if (!isProgram && !definesApp(path, isNamedAsApp)) continue;
     const live = async (app?: App): Promise<PreparedApp> => {
       reportInputs({ unknown: [`the real processes of ${name} can read any file`] });
-      return (await import("../hosts/live/prepare.ts")).prepareLive(name, path, app, mode.compiles);
+      return (await import("../hosts/live/prepare.ts")).prepareLive(name, path, app, mode.compiles, mode.consent);
     };
     try {
       const keys = mode.platformApps[name];

@@ -38,6 +38,8 @@ export interface SourceLines {
 
 /** What a report needs to know beside the runs. */
 export interface Setting extends MissingPartSink, FolderUse {
+  /** What the commands that start real processes end with. Only the console of a user who has consented to `--no-isolation` gets it. */
+  readonly consentFlag?: string;
   /** The words of the workload of this name. */
   readonly words: (workload: string, roundTrip?: Scenario["roundTrip"]) => Words;
   /** An explicit scenario as the YAML that replays it. */

@@ -48,6 +48,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     protocol,
     system: protocol,
     old: oldSystemOf(scenario, catalogue),
+    consent: catalogue.own?.consent,
     mutant: scenario.mutant === undefined ? undefined : find(protocol.mutants, scenario.mutant, `mutant of ${protocol.name}`),
     mutation: scenario.mutation === undefined ? undefined : parseMutation(scenario.mutation),
     workload,

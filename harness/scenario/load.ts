@@ -45,7 +45,7 @@ import { type ScenarioFile, scenarioSchema } from "./schema.ts";
 import { compileDate, dateNotes } from "./servers/date.ts";
 import { diskModel, firstStart } from "./servers/disk.ts";
 import { checkDisruptionLimits, limitsOwnLoad, systemFactsOf } from "./servers/disruption-limits.ts";
-import { compileEnvironment } from "./servers/environment.ts";
+import { compileEnvironment, environmentNotes } from "./servers/environment.ts";
 import { checkHostFailure, checkReboot } from "./servers/host-failure.ts";
 import { withPlatformApp } from "./servers/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./servers/program.ts";
@@ -476,7 +476,7 @@ function takesLocalRequests(system: System): boolean {
 }
 
 function notesOf(file: ScenarioFile, system: System): string[] {
-  return [...(numberingOf(file, system).notes ?? []), ...dateNotes(file, system)];
+  return [...(numberingOf(file, system).notes ?? []), ...dateNotes(file, system), ...environmentNotes(file.env, system)];
 }
 
 function claimsOf(

@@ -223,7 +223,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     args: doc(argumentList, "The command-line arguments of a `program`, the same for all nodes.", ["-data", "state"]).optional(),
     env: doc(
       z.record(z.string(), z.union([z.boolean(), z.number(), z.string()])),
-      "Environment variables of the app's servers. They override those in the app's file.",
+      `Environment variables of an app's servers or of a \`program\`. They override those in the app's file. On real processes, the value \`\${NAME}\` passes on a variable of your own environment.`,
       { FSYNC: "off" },
     ).optional(),
     old: old.optional(),

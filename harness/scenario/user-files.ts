@@ -1,6 +1,7 @@
 /** The user's own files that scenarios name by path, such as "./x.ts". */
 
 import type { DocumentReader, Workload } from "../workloads/workload.ts";
+import type { Consent } from "../worlds/consent.ts";
 import type { Inputs } from "./inputs.ts";
 import type { PlatformApp } from "./servers/platform.ts";
 import { readYaml } from "./text/yaml.ts";
@@ -23,6 +24,8 @@ export interface OwnFiles {
   readonly images?: readonly UsedImage[];
   /** The old versions that come from git, by `exportKey`. */
   readonly exported?: Readonly<Record<string, ExportedModule>>;
+  /** Given if the user lets their real processes start without a sandbox. It reaches the workers in memory, and no file. */
+  readonly consent?: Consent | undefined;
 }
 
 export interface UsedImage {

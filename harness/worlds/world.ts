@@ -7,6 +7,7 @@ import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Obs
 import type { Stop } from "../sim/model/budgets.ts";
 import type { StaleWrites } from "../sim/tasks/stale-writes.ts";
 import type { Workload } from "../workloads/workload.ts";
+import type { Consent, StartProblem } from "./consent.ts";
 import { type Policy, policies } from "./policy.ts";
 import type { PurposeOptions } from "./purpose.ts";
 import type { Findings, OldVersion, Plan, Scenario } from "./scenario.ts";
@@ -26,6 +27,8 @@ export interface VersionContext {
 export type { ContainerTraits };
 
 export interface World extends ServerWorld {
+  /** For a world of real processes: why those of this scenario cannot start here. It starts none of the user's. */
+  findStartProblem?(start: Pick<Setup, "scenario" | "old" | "consent">): StartProblem | undefined;
   /** The key by which scenarios name its systems. */
   readonly runs: WorldKind;
   /**
@@ -107,6 +110,8 @@ export interface Setup extends ServerSetup {
   readonly protocol: System;
   /** The system that `scenario.old` names. */
   readonly old?: System | undefined;
+  /** Given if real processes may start without a sandbox. */
+  readonly consent?: Consent | undefined;
   readonly mutant: Mutant | undefined;
   /** The scenario's, if it names one. */
   readonly mutation: Mutation | undefined;

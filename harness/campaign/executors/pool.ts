@@ -236,7 +236,7 @@ export class Pool implements Executor {
 
   /** What the workers have loaded. */
   private describeLoaded(): string {
-    return `${this.options.registry} ${this.options.reportsWarnings} ${this.options.own?.url}`;
+    return `${this.options.registry} ${this.options.reportsWarnings} ${this.options.own?.url} ${this.options.own?.consent}`;
   }
 
   private idleWorker(): WorkerSlot | undefined {

@@ -82,7 +82,8 @@ export async function loadAnnounced(wanted: Announcement, here: Installation, re
       "version mismatch in the project's code: the files that the scenarios name, or their imports, differ on the worker; a Go program also needs the same version of Go, and a compose file or chart the same variables and version of Helm",
     );
   const all = readScenarios(files, catalogue).scenarios.flatMap((one) => (strategy ? [one, { ...one, strategy }] : [one]));
-  const scenarios = new Map(all.map((scenario) => [campaignKey(scenario), scenario]));
+  // A worker starts no real processes, whatever the queue asks for.
+  const scenarios = new Map(all.filter(({ live }) => live !== true).map((scenario) => [campaignKey(scenario), scenario]));
   const other = wanted.scenarios.find((key) => !scenarios.has(key));
   if (other !== undefined) throw new Error(`version mismatch in the scenario ${withoutHash(other)}`);
   return { catalogue, scenarios };

@@ -4,6 +4,7 @@ import { Option } from "commander";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { pointLines, points } from "../../run/failure/points.ts";
 import { type Add, registry } from "../command.ts";
+import { addIsolationFlag } from "../consent.ts";
 import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, usualSeed } from "../options.ts";
 import { exit, out } from "../terminal.ts";
@@ -14,7 +15,7 @@ interface PointsFlags {
 }
 
 export const add: Add = (cli, end) => {
-  cli
+  const command = cli
     .command("points")
     .description("list the moments of a run at which a fault can be injected")
     .argument("<scenario>", scenarioDoc)
@@ -22,6 +23,7 @@ export const add: Add = (cli, end) => {
     .addOption(new Option("--seed <n>", "the seed of the run").argParser(count(0)).default(usualSeed))
     .addHelpText("after", "\nExamples:\n  seedquake points scenarios/raft-calm.yaml")
     .action(async (file: string, flags: PointsFlags) => end(await pointsOf(file, flags)));
+  addIsolationFlag(command);
 };
 
 async function pointsOf(what: string, flags: PointsFlags): Promise<number> {

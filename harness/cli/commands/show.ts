@@ -6,7 +6,7 @@ import { readText } from "../../project/load.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { asExplicit, fullName, type StrategyName, writeCase, writeExplicit } from "../../scenario/index.ts";
 import type { Add } from "../command.ts";
-import { loadNamed, scenarioDoc } from "../open-scenario.ts";
+import { loadToRead, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, strategyOption, usualSeed, withStrategy } from "../options.ts";
 import { exit } from "../terminal.ts";
 
@@ -37,7 +37,7 @@ Examples:
 };
 
 async function show(what: string, flags: ShowFlags): Promise<number> {
-  const { file, catalogue, scenario: written } = await loadNamed(what, flags.case);
+  const { file, catalogue, scenario: written } = await loadToRead(what, flags.case);
   const scenario = withStrategy(written, flags.strategy);
   if (flags.explicit !== true) {
     process.stdout.write(writeCase(readText(file), scenario.case));

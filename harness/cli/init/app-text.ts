@@ -163,7 +163,7 @@ const env = {
 ${variables.map((line) => `  ${line},\n`).join("")}};
 
 export default defineApp({
-${live?.isIsolated === true ? isolationText : ""}  roles: {
+${live === undefined ? "" : isolationText}  roles: {
 ${roles.map((line) => `    ${line}\n`).join("")}  },
 ${ready}${fields === "" ? "" : `\n${fields}`}});
 `;

@@ -74,8 +74,6 @@ export interface TimeLimits {
 export interface InitOptions {
   /** Given for a server that runs on real processes. */
   readonly live?: LiveConfig;
-  /** Why the server must not be started. */
-  readonly risks?: readonly string[];
   /** Default: none. */
   readonly limits?: TimeLimits | undefined;
 }
@@ -331,7 +329,7 @@ async function getRunning(job: Job, first: Config, deadlineMs: number): Promise<
   const { project, name, base, survey, own, progress } = job;
   const runTrial = (text: string) =>
     runStartTrial(join(project, folder), name, text, survey.schemaPaths, job.live !== undefined, deadlineMs);
-  const missing = job.risks?.join("\n") || (own === undefined ? missingPrerequisite(project, base, survey, first) : undefined);
+  const missing = own === undefined ? missingPrerequisite(project, base, survey, first) : undefined;
   if (missing !== undefined) return { config: first, outcome: missing, printed: "", observations: [] };
   if (own !== undefined) {
     progress(`starting the server as ${filesOf(name)[0]} says`);

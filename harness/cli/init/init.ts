@@ -11,6 +11,7 @@ import { argument, posixQuote } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { orElse } from "../../text/or-else.ts";
 import type { Add } from "../command.ts";
+import { addIsolationFlag, consentFlag, givenConsent } from "../consent.ts";
 import { duration, workersOption } from "../options.ts";
 import { ourPackage, packageFolder } from "../package.ts";
 import { complain, exit, out } from "../terminal.ts";
@@ -25,7 +26,7 @@ import { initApp, type TimeLimits, type Written } from "./init-app.ts";
 import { initKubernetes } from "./kubernetes/init-kubernetes.ts";
 import { isChart, kubernetesInputsOf } from "./kubernetes/inputs.ts";
 import { findDatabases, unsimulatedServices } from "./live/databases.ts";
-import { initCommand, initLiveNode } from "./live/init-live.ts";
+import { checkLiveNode, initCommand, initLiveNode } from "./live/init-live.ts";
 import { forLinuxServers } from "./other-platform.ts";
 import { writeTarball } from "./pack.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
@@ -39,7 +40,7 @@ import { serverFrameworks } from "./survey/programs.ts";
 import { surveyProject } from "./survey/survey.ts";
 
 export const add: Add = (cli, end) => {
-  cli
+  const added = cli
     .command("init")
     .description("set up a new project, or add what an existing one lacks")
     .argument("[folder]", "the folder of the project; created if necessary", ".")
@@ -78,11 +79,13 @@ Examples:
       const { lines, next, search, hasFailed } = await withCleanUp(join(folder, "scenarios"), () => setUpBy(flags, folder));
       for (const line of lines) out(line);
       const workers = command.getOptionValueSource("workers") === "cli" ? ["--workers", String(flags.workers)] : [];
-      const brief = flags.search && search && { ...search, args: [...search.args, ...workers] };
+      const unisolated = givenConsent() === undefined ? [] : ["--no-isolation"];
+      const brief = flags.search && search && { ...search, args: [...search.args, ...workers, ...unisolated] };
       if (brief && (await searchBriefly(folder, brief, flags.time)) === exit.interrupted) return end(exit.interrupted);
       for (const line of ["", ...race, ...next]) out(line);
       if (hasFailed === true) end(exit.undecided);
     });
+  addIsolationFlag(added);
 };
 
 interface Flags {
@@ -130,8 +133,8 @@ async function setUpBy({ app, command, trial, package: from, time }: Flags, fold
   if (command === undefined) return app === undefined ? setUp(folder, from, complain, limits) : setUpNamed(app, folder, limits);
   const written = await initCommand(command, folder, trial, complain, limits.deadlineMs);
   const next = written.isRunnable
-    ? `next: npx seedquake run ${argument(join(folder, written.scenario))}`
-    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${posixQuote(command)}${written.needsTime === true ? " --time 10m" : ""}`;
+    ? `next: npx seedquake run ${argument(join(folder, written.scenario))}${consentFlag()}`
+    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${posixQuote(command)}${written.needsTime === true ? " --time 10m" : ""}${consentFlag()}`;
   return {
     lines: [...written.files.map((file) => `wrote ${join(folder, file)}`), ...written.lines],
     next: [next],
@@ -185,10 +188,10 @@ async function setUpNamed(entries: readonly string[], folder: string, limits: Ti
     next: [
       ...(missing.length === 0 ? [] : [`first: npm install --save-dev --save-exact ${missing.join(" ")}`]),
       isRunnable
-        ? `next: npx seedquake run ${argument(scenario)}${isLive === true ? " --live" : ""}`
+        ? `next: npx seedquake run ${argument(scenario)}${isLive === true ? ` --live${consentFlag()}` : ""}`
         : written.needsTime === true
-          ? `next: npx seedquake init --app ${argument(entry)} --time 10m`
-          : `next, after what is still needed: npx seedquake init --app ${argument(entry)}`,
+          ? `next: npx seedquake init --app ${argument(entry)} --time 10m${consentFlag()}`
+          : `next, after what is still needed: npx seedquake init --app ${argument(entry)}${consentFlag()}`,
     ],
     search: searchOf(written),
     hasFailed: written.hasFailed,
@@ -221,6 +224,8 @@ async function setUp(
     // It lies in the project, so that the project can be installed wherever it goes.
     const tarball = `vendor/${packed}`;
     const server = base && findServer(folder, base);
+    // Before any file is written.
+    if (server !== undefined && needsLive(server)) await checkLiveNode(server);
     const elsewhere = base === undefined || server !== undefined || base.apps.length > 0 ? [] : serversNotHosted(folder, base);
     const hasServer = server !== undefined || elsewhere.length > 0;
     const { texts, needsPackage, added, notes } = planProject(
@@ -417,7 +422,7 @@ function nextSteps(
   const way = relative(process.cwd(), target);
   const steps = [
     ...(installs ? ["npm install"] : []),
-    ...(last === undefined ? [] : [withoutComment(lastSteps[last])]),
+    ...(last === undefined ? [] : [withoutComment(lastSteps[last].replace(/ +#/, (gap) => consentFlag() + gap))]),
     ...(isNew ? ["npm test"] : []),
   ];
   const cd = way === "" ? [] : [`cd ${argument(way.replaceAll(sep, "/"))}`];

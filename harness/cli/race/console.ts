@@ -50,7 +50,7 @@ function describeEffects(finding: SuiteFinding, { newEffectsOf }: RaceReport): s
 /** Findings with one cause share the story of the first. */
 function findingLines([first, ...others]: readonly ReportedFinding[], report: RaceReport, setting: Setting): string[] {
   const { reported, finding } = first!;
-  const { paint, out, width = usualWidth } = setting;
+  const { paint, out, width = usualWidth, consentFlag = "" } = setting;
   const { violation, fromTest } = reported.failure!;
   const inner = width - indent.length;
   const lines = [
@@ -59,11 +59,11 @@ function findingLines([first, ...others]: readonly ReportedFinding[], report: Ra
     "",
     ...wrapped(describeEffects(finding, report), "effect    ", " ".repeat(10), inner),
     `test      ${visible(fromTest!.test)}`,
-    `replay    ${paint("cyan", replayOf(reported, out))}`,
+    `replay    ${paint("cyan", replayOf(reported, out) + consentFlag)}`,
     `report    ${inFolder(out, reported.folder, "report.html")}`,
     ...(others.length === 0 ? [] : ["", "the same statements also cause a race in:"]),
     ...others.flatMap((other) => [
-      `  ${visible(other.reported.failure!.fromTest!.routes)}: ${replayOf(other.reported, out)}`,
+      `  ${visible(other.reported.failure!.fromTest!.routes)}: ${replayOf(other.reported, out)}${consentFlag}`,
       `    ${describeEffects(other.finding, report)}`,
     ]),
   ];

@@ -11,7 +11,6 @@ export interface Invocation {
   readonly command: readonly string[];
   readonly setup?: string | undefined;
   readonly start?: string | undefined;
-  readonly isolation: boolean;
   /** "postgres=db.test:5433". */
   readonly hosts: readonly string[];
   /** "NAME=value". */

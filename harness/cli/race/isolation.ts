@@ -1,7 +1,8 @@
 /** Decides whether the tests run in a sandbox. If they cannot, it says what is at risk, and asks a user at a terminal. */
 
-import { createInterface } from "node:readline";
-import { checkIsolation } from "../../hosts/live/isolation/availability.ts";
+import { confinementOf, requireConfinement } from "../../hosts/live/isolation/launch.ts";
+import type { Consent } from "../../worlds/consent.ts";
+import { withConsent } from "../consent.ts";
 import { complain } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import type { Invocation } from "./flags.ts";
@@ -33,38 +34,18 @@ function risksOf({ setup }: Invocation): string[] {
   ];
 }
 
-/** Some CI servers give their jobs a terminal at which nobody answers. */
-const canAsk = (): boolean => process.stdin.isTTY === true && process.stderr.isTTY === true && !process.env["CI"];
-
-/** Ctrl-C and the end of the input count as no. */
-function confirm(question: string): Promise<boolean> {
-  const lines = createInterface({ input: process.stdin, output: process.stderr });
-  return new Promise((done) => {
-    lines.on("close", () => done(false));
-    lines.question(`${question} [y/N] `, (answer) => {
-      done(/^y(?:es)?$/i.test(answer.trim()));
-      lines.close();
-    });
-  });
-}
-
-/** Returns whether the run is isolated. @throws UsageError if the user does not want to run without isolation */
-export async function chooseIsolation(invocation: Invocation): Promise<boolean> {
-  const { isolation, hosts, start } = invocation;
-  const unavailable = isolation ? checkIsolation() : undefined;
-  if (isolation && unavailable === undefined) return true;
-  if (unavailable !== undefined) {
-    complain(`isolation is unavailable (${unavailable.reason}); to get it, ${unavailable.remedy}`);
-    for (const line of risksOf(invocation)) complain(line);
-    complain(limitOfGuards);
-    if (!canAsk()) complain("running without isolation; --no-isolation shortens this warning");
-    else if (!(await confirm("Run without isolation?")))
-      throw new UsageError(
-        "nothing was run; add --no-isolation to run without isolation and without this question",
-        "test-command",
-      );
-  } else complain(`without isolation, ${limitOfGuards}`);
-  if (hosts.length > 0) complain("--host has no effect without isolation; pass the addresses with --env instead");
-  if (start !== undefined) complain("--start has no effect without isolation: the server might use your own database");
-  return false;
+/** Returns the user's consent to a run without a sandbox, if there is any. @throws NoSandboxError if there is neither */
+export async function chooseIsolation(invocation: Invocation): Promise<Consent | undefined> {
+  const consent = await withConsent(
+    (given) => {
+      requireConfinement(confinementOf(given, { project: process.cwd() }));
+      return given;
+    },
+    [...risksOf(invocation), limitOfGuards],
+  );
+  if (consent === undefined) return undefined;
+  if (consent === "flag") complain(`without isolation, ${limitOfGuards}`);
+  if (invocation.hosts.length > 0) complain("--host has no effect without isolation; pass the addresses with --env instead");
+  if (invocation.start !== undefined) complain("--start has no effect without isolation: the server might use your own database");
+  return consent;
 }

@@ -31,7 +31,8 @@ const schema = z.strictObject({
   command: z.array(word).refine(([program = ""]) => program !== "", { error: "expected the test command" }),
   setup: word.optional(),
   start: word.optional(),
-  isolation: z.boolean().default(true),
+  // Files up to 0.13.0 have it. It is ignored, since a file cannot consent for the user who runs it.
+  isolation: z.boolean().optional(),
   hosts: z.array(checked(hostProblem)).default([]),
   env: z.array(checked(variableProblem)).default([]),
   skip: z.array(z.string()).default([]),
@@ -65,7 +66,7 @@ export function readRaceFile(file: string): RaceFile {
   }
   const read = schema.safeParse(data);
   if (read.success) {
-    const { format: _, ...rest } = read.data;
+    const { format: _format, isolation: _isolation, ...rest } = read.data;
     return rest;
   }
   const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];

@@ -20,11 +20,11 @@ import { checkIsolation } from "../../hosts/live/isolation/availability.ts";
 import { findScenarioFiles } from "../../project/load.ts";
 import { logHeader } from "../../report/own-files.ts";
 import { isNew } from "../../web/test-suites/findings.ts";
-import { raceTests, SandboxError } from "../../web/test-suites/race-tests.ts";
+import { raceTests } from "../../web/test-suites/race-tests.ts";
 import type { SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 
-vi.mock("../../web/test-suites/race-tests.ts", () => ({ raceTests: vi.fn(), SandboxError: class extends Error {} }));
-vi.mock("../../hosts/live/isolation/availability.ts", () => ({ checkIsolation: vi.fn() }));
+vi.mock("../../web/test-suites/race-tests.ts", () => ({ raceTests: vi.fn() }));
+vi.mock("../../hosts/live/isolation/availability.ts", async (original) => ({ ...(await original()), checkIsolation: vi.fn() }));
 vi.mock("node:readline", () => ({ createInterface: vi.fn() }));
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -264,15 +264,15 @@ describe("race", () => {
     expect(read("a.md")).not.toMatch(/\bseed\b/i);
   });
 
-  it("continues without isolation where there is none, and explains a project that cannot be isolated", async () => {
-    vi.mocked(raceTests).mockRejectedValueOnce(new SandboxError("move the project"));
-    expect(await race({})).toMatchObject({ status: 2, err: expect.stringContaining("move the project, or add --no-isolation") });
+  it("starts nothing where there is no sandbox, unless --no-isolation is given", async () => {
     vi.mocked(checkIsolation).mockReturnValue({ reason: "bwrap is missing", remedy: "install it" });
-    expect((await race({})).err).toMatch(
-      /^isolation is unavailable \(bwrap is missing\); to get it, install it\n.*can change:\n.*your own databases.*running without isolation/s,
-    );
-    expect(options().isIsolated).toBe(false);
+    expect(await race({})).toMatchObject({
+      status: 2,
+      err: expect.stringMatching(/bwrap is missing.*install it.*--no-isolation/s),
+    });
+    expect(raceTests).not.toHaveBeenCalled();
     expect((await race({}, "--no-isolation")).err).toMatch(/^without isolation, .* native code .*\n$/);
+    expect(options().consent).toBe("flag");
   });
 
   it("asks at a terminal before it runs without isolation, unless that is a CI server's or --no-isolation is given", async () => {
@@ -283,12 +283,13 @@ describe("race", () => {
     const question = (_: string, reply: (answer: string) => void): void => reply(answers.shift()!);
     vi.mocked(createInterface).mockReturnValue({ on() {}, close() {}, question } as never);
     for (let i = 0; i < 2; i++)
-      expect(await race({})).toMatchObject({ status: 2, err: expect.stringContaining("nothing was run") });
+      expect(await race({})).toMatchObject({ status: 2, err: expect.stringMatching(/can change:.*nothing was run/s) });
     expect(raceTests).not.toHaveBeenCalled();
     expect((await race({})).status).toBe(0);
+    expect(options().consent).toBe("prompt");
     expect((await race({}, "--no-isolation")).status).toBe(0);
     vi.stubEnv("CI", "true");
-    expect((await race({})).status).toBe(0);
+    expect((await race({})).status).toBe(2);
     expect(createInterface).toHaveBeenCalledTimes(3);
   });
 
@@ -529,6 +530,17 @@ describe("merge", () => {
 describe("a race file", () => {
   const found = { findings: [findingOf(pay)] };
 
+  it("does not keep the consent of the command that wrote it", async () => {
+    const { out } = await race(found, "--no-isolation");
+    expect(out).toContain(`replay ${payFile} --no-isolation`);
+    expect(read(payFile) + read("reports/summary.json")).not.toContain("isolation");
+    writeFileSync(payFile, JSON.stringify({ ...JSON.parse(read(payFile)), isolation: false }));
+    await type(found, "replay", payFile);
+    expect(options()).toMatchObject({ isReplay: true, consent: undefined });
+    await type(found, "replay", payFile, "--no-isolation");
+    expect(options()).toMatchObject({ isReplay: true, consent: "flag" });
+  });
+
   it("replays with the options of the command that wrote it", async () => {
     await race(found, "--setup", "make db", "--host", "redis=:6380", "--env", "DB={postgres.url}?a=b", "--ignore", "seen_at");
     const first = options();
@@ -536,7 +548,7 @@ describe("a race file", () => {
       command: ["npm", "test", "--bail"],
       hosts: [{ kind: "redis", port: 6380 }],
       variables: { DB: "{postgres.url}?a=b" },
-      isIsolated: true,
+      consent: undefined,
     });
     expect(read(payFile)).not.toContain("payments");
     const { status, out } = await type(found, "replay", payFile);

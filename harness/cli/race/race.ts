@@ -6,6 +6,7 @@ import { inFolder } from "../../report/index.ts";
 import { posixQuote } from "../../report/words/names.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
+import { addIsolationFlag } from "../consent.ts";
 import { duration, outOption } from "../options.ts";
 import { folderToWrite } from "../reports-folder.ts";
 import { reporterDoc } from "../run/destinations.ts";
@@ -14,7 +15,7 @@ import { UsageError } from "../usage.ts";
 import { bailOf } from "./baseline.ts";
 import { commandLineOf } from "./campaign.ts";
 import { hostProblem, type Invocation, type LesserSeverity, lesserSeverities, variableProblem } from "./flags.ts";
-import { checkPlatform } from "./isolation.ts";
+import { checkPlatform, chooseIsolation } from "./isolation.ts";
 import { raceSetting } from "./outcome.ts";
 import { readSavedRaces } from "./race-file.ts";
 import { RaceReports, type ReportFlags, withMissedRaces } from "./reports.ts";
@@ -24,7 +25,6 @@ import { removeShardFile, writeShardFile } from "./shards.ts";
 interface RaceFlags extends ReportFlags {
   readonly setup?: string;
   readonly start?: string;
-  readonly isolation: boolean;
   readonly host?: readonly string[];
   readonly env?: readonly string[];
   readonly skip?: readonly string[];
@@ -50,14 +50,13 @@ function repeatable(flags: string, doc: string, problemOf = emptyProblem): Optio
 }
 
 export const add: Add = (cli, end) => {
-  cli
+  const added = cli
     .command("race")
     .description("find races with the integration tests that a project already has")
     .usage("[options] -- <test command>")
     .argument("[command...]", "the command that runs the tests, after --")
     .option("--setup <command>", "a shell command to run before the tests, such as the migrations")
     .option("--start <command>", "starts the server, for Node.js tests that run inside a transaction (default: npm start)")
-    .option("--no-isolation", "run without a sandbox; the databases take free ports, and variables carry their addresses")
     .addOption(
       repeatable("--host <kind=host[:port]>", "another address of a database, e.g. postgres=db:5433 or redis=:6380", hostProblem),
     )
@@ -86,6 +85,7 @@ Examples:
   seedquake race --baseline scenarios/baseline.json --fail-on server-errors -- npm test`,
     )
     .action(async (command: string[], flags: RaceFlags) => end(await race(invocationOf(command, flags), flags)));
+  addIsolationFlag(added);
 };
 
 /** @throws UsageError for a command that cannot be started as it is */
@@ -106,13 +106,14 @@ function invocationOf(command: readonly string[], flags: RaceFlags): Invocation 
       `"${program}": expected a program and its arguments as separate words; remove the quotes, or write -- sh -c ${posixQuote(program)}`,
       "test-command",
     );
-  const { setup, start, isolation, host: hosts = [], env = [], skip = [], ignore = [], failOn = [] } = flags;
-  return { command, setup, start, isolation, hosts, env, skip, ignore, failOn };
+  const { setup, start, host: hosts = [], env = [], skip = [], ignore = [], failOn = [] } = flags;
+  return { command, setup, start, hosts, env, skip, ignore, failOn };
 }
 
 async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
   checkPlatform();
   const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
+  const consent = await chooseIsolation(invocation);
   const reports = new RaceReports(flags);
   const saved = readSavedRaces();
   const logs = folderToWrite(reports.folder, shard === undefined ? ["logs"] : ["logs", "raceShard"]);
@@ -120,7 +121,7 @@ async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
   removeShardFile(logs);
   reports.note(`running ${commandLineOf(invocation)}, with its output in ${log}`);
   const bail = flags.bail === true ? bailOf(reports.baselineEntries) : undefined;
-  const search = { saved: saved.map((one) => one.race), isReplay: false, timeMs: flags.time, bail, shard };
+  const search = { saved: saved.map((one) => one.race), isReplay: false, timeMs: flags.time, bail, shard, consent };
   const { result, wallMs } = await runTests(invocation, search, log);
   if (shard === undefined) return reports.write(invocation, withMissedRaces(result, saved), wallMs, log);
   writeShardFile(logs, { shard, invocation, result, wallMs });

@@ -4,12 +4,13 @@ import { inFolder } from "../../report/index.ts";
 import { inFreeFolder } from "../../report/reported-run.ts";
 import { visible } from "../../report/words/text.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
+import { onConsole } from "../consent.ts";
 import { folderToWrite } from "../reports-folder.ts";
 import { out, write } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { campaignOf, commandLineOf, reportedFindings } from "./campaign.ts";
 import { consoleText } from "./console.ts";
-import { checkPlatform } from "./isolation.ts";
+import { checkPlatform, chooseIsolation } from "./isolation.ts";
 import { exitStatusOf, raceSetting } from "./outcome.ts";
 import { readRaceFile, saveRace } from "./race-file.ts";
 import { runTests } from "./run-tests.ts";
@@ -19,7 +20,7 @@ import { failingFindings, summaryOf, testName } from "./summary.ts";
 export async function replayRace(file: string, flags: { readonly out: string; readonly save?: string }): Promise<number> {
   checkPlatform();
   const { out: folder, save, ...others } = flags;
-  const [unused] = Object.keys(others).filter((name) => name !== "live");
+  const [unused] = Object.keys(others).filter((name) => name !== "live" && name !== "isolation");
   if (unused !== undefined) {
     const flag = `--${unused.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     throw new UsageError(`${flag}: this option does not apply to a race that was found with tests; remove it`, "command-line");
@@ -30,11 +31,12 @@ export async function replayRace(file: string, flags: { readonly out: string; re
       "option-value",
     );
   const { race, ...invocation } = readRaceFile(file);
+  const consent = await chooseIsolation(invocation);
   ensureWritable(folder);
   const setting = raceSetting(folder);
   const log = inFolder(folderToWrite(setting.out, ["logs"]), "tests.replay.log");
   out(visible(`racing ${race.route} in ${testName(race.test)}, with ${commandLineOf(invocation)}`));
-  const { result: whole, wallMs } = await runTests(invocation, { saved: [race], isReplay: true }, log);
+  const { result: whole, wallMs } = await runTests(invocation, { saved: [race], isReplay: true, consent }, log);
   // The other routes were left out on purpose.
   const operations = whole.coverage.operations.filter(({ name }) => name === race.route || name === race.partner?.route);
   const result = { ...whole, uncalled: undefined, coverage: { ...whole.coverage, operations } };
@@ -45,7 +47,7 @@ export async function replayRace(file: string, flags: { readonly out: string; re
     reported: inFreeFolder({ ...one, folder: `${one.folder}.replay` }, setting),
   }));
   for (const { reported } of failing) writeRun(folder, reported, setting);
-  write(consoleText({ result, summary: summaryOf(invocation, result), failing, known: [], log, wallMs }, setting));
+  write(consoleText({ result, summary: summaryOf(invocation, result), failing, known: [], log, wallMs }, onConsole(setting)));
   const [found] = failingFindings(invocation, result);
   if (save !== undefined) out(found ? saveRace(save, { ...invocation, race: found.race }) : "nothing was saved");
   return exitStatusOf(result, campaign.failures);

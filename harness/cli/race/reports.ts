@@ -7,6 +7,7 @@ import { noPaint, type Reporter, type Setting } from "../../report/index.ts";
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
 import { isJudged, routesOf } from "../../web/test-suites/findings.ts";
 import type { SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
+import { onConsole } from "../consent.ts";
 import { folderToWrite } from "../reports-folder.ts";
 import { type BaselineFlags, BaselineGate } from "../run/baseline.ts";
 import { summarize } from "../run/ci.ts";
@@ -108,7 +109,7 @@ export class RaceReports {
       reporter.live === undefined ? reporter.render(suite, how) : consoleText(report, how);
     for (const one of files) writePage(one.file, render(one.reporter, { ...setting, paint: noPaint }));
     if (terminal.beside === true) process.stdout.write(render(terminal, setting));
-    else write(render(terminal, setting));
+    else write(render(terminal, onConsole(setting)));
     for (const reporter of beside) process.stdout.write(reporter.render(suite, setting));
     if (beside.length > 0) summarize(process.env, suite, { ...setting, paint: noPaint });
     if (flags.save === true) for (const one of found) note(saveRace(fileNameOf(one), { ...invocation, race: one.race }));

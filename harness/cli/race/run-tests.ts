@@ -1,4 +1,4 @@
-/** Runs the tests for `race` and for `replay`: chooses the isolation, shows the progress, and keeps the tests' output in a log. */
+/** Runs the tests for `race` and for `replay`: shows the progress, and keeps the tests' output in a log. */
 
 import { appendFileSync, readFileSync } from "node:fs";
 import { logHeader } from "../../report/own-files.ts";
@@ -6,14 +6,12 @@ import { writePage } from "../../report/write.ts";
 import { countOf } from "../../text/count.ts";
 import { visible } from "../../text/data.ts";
 import { groupByCause } from "../../web/test-suites/causes.ts";
-import { raceTests, SandboxError } from "../../web/test-suites/race-tests.ts";
-import type { SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "../../web/test-suites/result.ts";
+import { type RaceOptions, raceTests } from "../../web/test-suites/race-tests.ts";
+import type { SuiteFinding, SuiteListener, SuiteResult } from "../../web/test-suites/result.ts";
 import { catchInterrupts } from "../run/interrupts.ts";
 import { Status } from "../run/status.ts";
 import { complain } from "../terminal.ts";
-import { UsageError } from "../usage.ts";
 import { type Invocation, suiteOptionsOf } from "./flags.ts";
-import { chooseIsolation } from "./isolation.ts";
 import { fails } from "./summary.ts";
 
 const logEveryMs = 30_000;
@@ -30,10 +28,9 @@ function hasStartScript(): boolean {
 /** `log`: the file for the output of the tests, which is replaced. */
 export async function runTests(
   invocation: Invocation,
-  search: Pick<SuiteOptions, "saved" | "isReplay" | "timeMs" | "bail" | "shard">,
+  search: Pick<RaceOptions, "saved" | "isReplay" | "timeMs" | "bail" | "shard" | "consent">,
   log: string,
 ): Promise<{ readonly result: SuiteResult; readonly wallMs: number }> {
-  const isIsolated = await chooseIsolation(invocation);
   writePage(log, logHeader);
   const start = invocation.start ?? (hasStartScript() ? "npm start" : undefined);
   const options = {
@@ -41,7 +38,6 @@ export async function runTests(
     start,
     ...search,
     folder: process.cwd(),
-    isIsolated,
   };
   // The number of tests is unknown until they end, so there is no bar.
   const [status, abort, beganMs] = [new Status("{what}"), new AbortController(), performance.now()];
@@ -75,8 +71,6 @@ export async function runTests(
   const interrupts = catchInterrupts("stopping the tests and writing the reports", () => abort.abort());
   try {
     return { result: await raceTests(options, listener, abort.signal), wallMs: performance.now() - beganMs };
-  } catch (error) {
-    throw error instanceof SandboxError ? new UsageError(`${error.message}, or add --no-isolation`, "test-command") : error;
   } finally {
     clearInterval(timer);
     status.clear();

@@ -4,6 +4,7 @@ import { basename, join } from "node:path";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { catalogueFor } from "../../project/load.ts";
+import { checkRealProcesses } from "../../project/start-check.ts";
 import { inFolder, reportedRun, timeline } from "../../report/index.ts";
 import { doesNotRepeat, type ReportedRun } from "../../report/reported-run.ts";
 import { wordsOf } from "../../report/reporter.ts";
@@ -12,6 +13,7 @@ import { ensureWritable, writeRun } from "../../report/write.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { type Catalogue, loadScenario, type Scenario, ScenarioError, writeExplicit } from "../../scenario/index.ts";
 import { registry } from "../command.ts";
+import { withConsent } from "../consent.ts";
 import { loadNamed } from "../open-scenario.ts";
 import { catchInterrupts } from "../run/interrupts.ts";
 import { setting } from "../setting.ts";
@@ -59,9 +61,13 @@ export async function loadLive(what: string, chosen: string | undefined): Return
       { ...scenario, explicit: { seed, plan: atTheirTimes(plan, trace, catalogue.faults, postponedUs) } },
       catalogue,
     );
-    const live = await catalogueFor(registry, [file], true);
     try {
-      return { file, catalogue: live, scenario: loadScenario(text, file, live) };
+      return await withConsent(async (consent) => {
+        const live = await catalogueFor(registry, [file], true, true, consent);
+        const timed = loadScenario(text, file, live);
+        checkRealProcesses([timed], live);
+        return { file, catalogue: live, scenario: timed };
+      });
     } catch (left) {
       if (!(left instanceof ScenarioError)) throw left;
       // Its lines are not those of the file.

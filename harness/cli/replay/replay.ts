@@ -39,6 +39,7 @@ import { failureRecordSchema } from "../../scenario/saved-runs.ts";
 import { isLate, parseMutation } from "../../sim/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
+import { addIsolationFlag } from "../consent.ts";
 import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
 import { platformHint } from "../platform.ts";
@@ -99,7 +100,7 @@ export const add: Add = (cli, end) => {
       "with --until: wait for a debugger at that moment; the target is the inspector's address, a Go node for Delve, or an executable's node for core files",
     );
   for (const option of inspectOptions()) command.addOption(option);
-  command
+  addIsolationFlag(command)
     .addHelpText(
       "after",
       `

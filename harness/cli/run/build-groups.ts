@@ -6,12 +6,15 @@ import { type InputsByFile, inputsOf } from "../../project/inputs.ts";
 import { joinCatalogues } from "../../project/join-catalogues.ts";
 import { catalogueFor, readScenarios } from "../../project/load.ts";
 import { findEarlyErrors, groupByBuild, type Outlines, outlineFiles } from "../../project/outlines.ts";
+import { checkRealProcesses } from "../../project/start-check.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Catalogue, StrategyName } from "../../scenario/index.ts";
 import { joinInputs } from "../../scenario/inputs.ts";
 import { warning } from "../../text/notes.ts";
+import { NoSandboxError } from "../../worlds/consent.ts";
 import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { registry } from "../command.ts";
+import { givenConsent } from "../consent.ts";
 import type { openScenarios } from "../open-scenario.ts";
 import { usualSeed, withStrategy } from "../options.ts";
 import { UsageError } from "../usage.ts";
@@ -98,7 +101,24 @@ export class BuildGroups {
       if (own.length > 0) this.all.push({ files: [...new Set(own.map(({ file }) => file))], selected: own });
     }
     await this.prepare(this.all[0]!);
+    await this.checkLaterGroups();
     return this;
+  }
+
+  /**
+   * Only the build of a group shows whether it has real processes. So where those would be refused, the groups that may have some are
+   * built now, before anything runs. @throws NoSandboxError
+   */
+  private async checkLaterGroups(): Promise<void> {
+    const later = this.all.filter(({ files, prepared }) => !prepared && (this.flags.live || files.some(this.opened.names)));
+    if (later.length === 0) return;
+    const { confinementOf, whyRefused } = await import("../../hosts/live/isolation/launch.ts");
+    if (whyRefused(confinementOf(givenConsent(), { project: process.cwd() })) === undefined) return;
+    for (const group of later)
+      await this.prepare(group).catch((error: unknown) => {
+        // Any other error is reported when the turn of that group comes.
+        if (error instanceof NoSandboxError) throw error;
+      });
   }
 
   /** Builds and loads a group, unless that has been done. @throws UserErrors, UserModuleError */
@@ -152,7 +172,7 @@ export class BuildGroups {
   }
 
   private async load(files: readonly string[], otherErrors: readonly Error[] = []): Promise<LoadedBuildGroup> {
-    const catalogue = await catalogueFor(registry, files, this.flags.live, this.flags.suggest === true);
+    const catalogue = await catalogueFor(registry, files, this.flags.live, this.flags.suggest === true, givenConsent());
     const inputs = await inputsOf(files, catalogue.own);
     const reports = destinations(this.flags.reporter, process.env).files.map(({ file }) => file);
     await tellWatcher(inputs, [this.flags.out, ...reports]);
@@ -175,6 +195,7 @@ export class BuildGroups {
   private admit({ scenarios: selected, catalogue, inputs }: LoadedBuildGroup): PreparedBuildGroup {
     const { strategy, suggest } = this.flags;
     const { runnable, skipped } = withoutSkipped(selected, catalogue, this.flags, this.opened.names);
+    checkRealProcesses(runnable, catalogue);
     const scenarios = runnable.flatMap((scenario) => this.withLastFailures(withStrategy(scenario, strategy), catalogue));
     for (const line of skipLines(skipped, this.firstSkips)) this.note(line);
     for (const scenario of suggest === true ? [] : scenarios) {

@@ -5,6 +5,7 @@ import type { MergeResult } from "../../campaign/journal/merge.ts";
 import type { Shrinking } from "../../campaign/shrink-failures.ts";
 import type { LogLevel } from "../../report/index.ts";
 import type { StrategyName } from "../../scenario/index.ts";
+import { addIsolationFlag } from "../consent.ts";
 import {
   caseOption,
   count,
@@ -79,6 +80,7 @@ Examples:
 export function addRunFlags(command: Command): Command {
   addSelectionFlags(command);
   addOtherFlags(command);
+  addIsolationFlag(command);
   return command.addHelpText("after", examples);
 }
 

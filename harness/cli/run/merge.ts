@@ -7,6 +7,7 @@ import type { Shrinking } from "../../campaign/shrink-failures.ts";
 import type { StrategyName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
 import type { Add } from "../command.ts";
+import { addIsolationFlag } from "../consent.ts";
 import { failOnSkipOption, outOption, shrinkOption, workersOption } from "../options.ts";
 import { folderToRead } from "../reports-folder.ts";
 import { out } from "../terminal.ts";
@@ -22,7 +23,7 @@ interface MergeFlags {
 }
 
 export const add: Add = (cli, end) => {
-  cli
+  const command = cli
     .command("merge")
     .description("combine the reports of several shards into one")
     .argument("<folders...>", "the reports folders of all shards, or their journals")
@@ -44,6 +45,7 @@ Examples:
   seedquake merge part1 part2`,
     )
     .action(async (folders: string[], flags: MergeFlags) => end(await merge(folders, flags)));
+  addIsolationFlag(command);
 };
 
 async function merge(folders: string[], flags: MergeFlags): Promise<number> {

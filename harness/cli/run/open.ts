@@ -7,6 +7,7 @@ import type { Address } from "../../campaign/queue/address.ts";
 import { ensureWritable } from "../../report/write.ts";
 import { fullName } from "../../scenario/index.ts";
 import { edition } from "../../scenario/stored/edition.ts";
+import { withConsent } from "../consent.ts";
 import { openScenarios } from "../open-scenario.ts";
 import { nextSeedMark, randomSeedMark, seed } from "../options.ts";
 import { ourPackage } from "../package.ts";
@@ -48,7 +49,7 @@ export async function openCommand(paths: string[], given: RunFlags): Promise<Ope
   const opened = openScenarios(paths);
   const note = output.terminal.live === undefined ? complain : out;
   if (isUnrestricted(flags)) for (const line of describeWholeSuite(paths)) note(line);
-  const { groups, recorded } = await openBuildGroups(opened, flags, note);
+  const { groups, recorded } = await withConsent(() => openBuildGroups(opened, flags, note));
   ensureWritable(flags.out);
   for (const { file } of output.files) ensureWritable(dirname(file), `--reporter, for ${file}`);
   const ledger = ledgerOf(flags.out, flags.ledger);

@@ -9,6 +9,7 @@ import { totalCpuMs } from "../../hosts/live/supervisor/family.ts";
 import { reportedFailures } from "../../report/index.ts";
 import { previewLines } from "../../report/reporters/console.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
+import { onConsole } from "../consent.ts";
 import { write } from "../terminal.ts";
 import { complainAbout, isUserError } from "../user-errors.ts";
 import type { PreparedBuildGroup } from "./build-groups.ts";
@@ -88,7 +89,7 @@ export class ScenarioRunner {
     status.clear();
     if (terminal.live === undefined) return;
     const setting = settingOf(done);
-    write(terminal.live.each(done, reportedFailures(done, setting), setting, { ...look, scenarios }));
+    write(terminal.live.each(done, reportedFailures(done, setting), onConsole(setting), { ...look, scenarios }));
   }
 
   /** The options that are the same for all build groups. */

@@ -8,6 +8,7 @@ import { writePage, writeReports } from "../../report/write.ts";
 import { visible } from "../../text/data.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import type { Add } from "../command.ts";
+import { onConsole } from "../consent.ts";
 import { withReportsFolder } from "../reports-folder.ts";
 import { complain, exit, noteProblem, write } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
@@ -113,7 +114,7 @@ function report(command: StartedCommand, suite: Suite): Setting {
 
 function runReporters({ terminal, beside, files }: Destinations, suite: Suite, setting: Setting): void {
   for (const { reporter, file } of files) writePage(file, reporter.render(suite, { ...setting, paint: noPaint }));
-  const text = terminal.live?.end(suite, setting) ?? terminal.render(suite, setting);
+  const text = terminal.live?.end(suite, onConsole(setting)) ?? terminal.render(suite, setting);
   if (terminal.beside === true) process.stdout.write(text);
   else write(text);
   for (const reporter of beside) process.stdout.write(reporter.render(suite, setting));

@@ -29,6 +29,7 @@ import {
   withAmount,
 } from "../../scenario/index.ts";
 import type { Add } from "../command.ts";
+import { addIsolationFlag } from "../consent.ts";
 import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, outOption, seed, usualSeed, workersOption } from "../options.ts";
 import { folderToWrite } from "../reports-folder.ts";
@@ -48,7 +49,7 @@ interface ThresholdFlags extends StudyFlags {
 }
 
 export const add: Add = (cli, end) => {
-  cli
+  const command = cli
     .command("threshold")
     .description("find the smallest duration, rate or number that makes a scenario fail")
     .argument("<scenario>", scenarioDoc)
@@ -74,6 +75,7 @@ Examples:
   seedquake threshold scenarios/redlock-drift.yaml --case beyond-it --over workload.lease --from 100ms --to 20s`,
     )
     .action(async (file: string, flags: ThresholdFlags) => end(await threshold(file, flags)));
+  addIsolationFlag(command);
 };
 
 async function threshold(what: string, flags: ThresholdFlags): Promise<number> {

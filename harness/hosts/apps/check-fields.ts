@@ -1,16 +1,9 @@
 /** Checks the fields of an app's definition before its programs are bundled. */
 
-import { warning } from "../../text/notes.ts";
-import { didYouMean } from "../../text/suggest.ts";
-import type { App, AppRole, PageRole } from "../common/define.ts";
+import type { App, AppRole } from "../common/define.ts";
 import { type HostName, readHosts } from "../common/hosts.ts";
-import { executableClientFields, goClientFields, isContainer, isNative } from "../common/native-roles.ts";
+import { isContainer, isNative } from "../common/native-roles.ts";
 import { BundleError } from "../nodejs/modules/bundle.ts";
-
-export function warnOfClientFields(name: string, { client }: App): string[] {
-  if (client === undefined) return [];
-  return warnOfOthers(name, "the client", client, "go" in client ? goClientFields : executableClientFields);
-}
 
 /** The scenario checks that these faults exist. `name`: that of the app. @throws BundleError */
 export function untoleratedOf(name: string, { doesNotTolerate = [] }: Pick<App, "doesNotTolerate">): readonly string[] {
@@ -45,45 +38,6 @@ export function hostsOf(name: string, { roles }: App): HostName[] {
     throw new BundleError(`${name}: ${(error as Error).message}`);
   }
 }
-
-export const appFields = [
-  "description",
-  "roles",
-  "compose",
-  "kubernetes",
-  "images",
-  "client",
-  "ready",
-  "setup",
-  "connect",
-  "operate",
-  "maintenance",
-  "status",
-  "doesNotTolerate",
-  "login",
-  "accounts",
-  "sign",
-  "flows",
-  "facts",
-  "timeoutMs",
-  "isolation",
-] as const satisfies (keyof App)[];
-export const roleFields = [
-  "entry",
-  "env",
-  "args",
-  "nodes",
-  "files",
-  "empty",
-  "modules",
-  "replace",
-  "setup",
-  "hosts",
-  "envFile",
-  "persistent",
-] as const satisfies (keyof AppRole)[];
-
-export const pageFields = ["page", "profiles", "tabs", "url", "env", "replace"] as const satisfies (keyof PageRole)[];
 
 /** @throws BundleError */
 export function checkFields(
@@ -140,12 +94,4 @@ export function checkFields(
       );
     }
   }
-}
-
-/** Warns about unknown fields, and returns the warnings for the reports. They are no error, because an app may keep its own data there. */
-export function warnOfOthers(name: string, whose: string, fields: object, known: readonly string[]): string[] {
-  const unknown = Object.keys(fields).filter((field) => !known.includes(field));
-  const texts = unknown.map((field) => `${whose} has a field \`${field}\`, which has no effect; ${didYouMean(field, known)}`);
-  for (const text of texts) process.emitWarning(`${name}: ${text}`);
-  return texts.map(warning);
 }

@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { catalogueFor } from "../../project/load.ts";
 import { writeFiles } from "../nodejs/testing/project.ts";
 import { prepareApp } from "./prepare.ts";
@@ -50,16 +50,11 @@ it("names the field that is missing", async () => {
   await expect(prepareApp("counter", app(`${roles}, ${operate}`))).resolves.toMatchObject({ programs: [{}, {}, {}] });
 });
 
-it("warns of fields that have no effect, and goes on", async () => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  const fields = `timeout: 500, roles: { api: { entry: "../src/server.ts", port: 3000 } }, ${operate}`;
-  await expect(prepareApp("counter", app(fields))).resolves.toMatchObject({ programs: [{}, {}, {}] });
-  const warnings = warn.mock.calls.map(([text]) => text);
-  warn.mockRestore();
-  expect(warnings).toEqual([
-    'counter: the app has a field `timeout`, which has no effect; did you mean "timeoutMs"?',
-    "counter: the role api has a field `port`, which has no effect; expected one of entry, env, args, nodes, files, empty, modules, replace, setup, hosts, envFile, persistent",
-  ]);
+it("refuses an unknown field", async () => {
+  const fields = `timeout: 500, roles: { api: { entry: "../src/server.ts" } }, ${operate}`;
+  await expect(prepareApp("counter", app(fields))).rejects.toThrow(
+    'counter: the app has the unknown field `timeout`; did you mean "timeoutMs"?',
+  );
 });
 
 it("takes a file under `app` for an app wherever its definition comes from, and shows how to write one elsewhere", async () => {

@@ -10,14 +10,10 @@ import type { System } from "../../worlds/world.ts";
 import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, PageRole, ServiceRole } from "../common/define.ts";
 import { forgetPathsIn, reportPaths } from "../common/inputs.ts";
 import {
-  composeRoleFields,
   containersAreNotLive,
-  executableRoleFields,
   findNativeProblem,
-  goRoleFields,
   hasContainers,
   idleProgram,
-  imageRoleFields,
   isContainer,
   isNative,
 } from "../common/native-roles.ts";
@@ -40,23 +36,14 @@ import { loadProgram } from "../nodejs/program.ts";
 import type { BundledRole, Service, UpgradeSite } from "../simulated-databases/service.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
 import { bundleRole, emptyFiles, envFilesOf, packFiles } from "./bundle-role.ts";
-import {
-  appFields,
-  checkFields,
-  hostsOf,
-  maintenanceOf,
-  pageFields,
-  roleFields,
-  untoleratedOf,
-  warnOfClientFields,
-  warnOfOthers,
-} from "./check-fields.ts";
+import { checkFields, hostsOf, maintenanceOf, untoleratedOf } from "./check-fields.ts";
 import type { AppSite } from "./connect/prepare.ts";
 import { devicesOf } from "./devices/describe.ts";
 import { findMissing } from "./executables/availability.ts";
 import { prepareGoRole } from "./go/prepare.ts";
 import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } from "./hosted-app.ts";
 import { reportPrograms } from "./inputs.ts";
+import { findUnknownField } from "./known-fields.ts";
 import { services } from "./services.ts";
 import { fingerprintOfSetup } from "./upgrades/fingerprint.ts";
 
@@ -89,7 +76,9 @@ export async function prepareApp(
   const [root, from] = [rootOf(path), dirname(path)];
   const client = await bundleProgram(path, { root, from });
   const definition = await define(name, client);
-  const notes = warnOfOthers(name, "the app", definition, appFields);
+  const unknownField = findUnknownField(definition);
+  if (unknownField !== undefined) throw new BundleError(`${name}: ${unknownField}`);
+  const notes: string[] = [];
   checkFields(name, definition);
   const nativeProblem = findNativeProblem(definition);
   if (nativeProblem !== undefined) throw new BundleError(`${name}: ${nativeProblem}`);
@@ -114,7 +103,6 @@ export async function prepareApp(
   for (const [role, fields] of servicesLast) {
     if ("service" in fields) {
       const service = await serviceOf(name, role, fields);
-      notes.push(...warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]));
       // The disk of such a program is written to no bundle, so it may hold the .env file that it lists.
       const bundle = (own: AppRole) => bundleRole(name, path, role, own, listRoleFiles(own.files ?? [], from).secret);
       const {
@@ -137,17 +125,12 @@ export async function prepareApp(
       roles.push({ name: role, service: fields.service, built, hasReplica, migrations });
       continue;
     }
-    if (isContainer(fields)) {
-      notes.push(...warnOfOthers(name, `the role ${role}`, fields, "image" in fields ? imageRoleFields : composeRoleFields));
-      continue;
-    }
+    if (isContainer(fields)) continue;
     if (isNative(fields)) {
-      notes.push(...warnOfOthers(name, `the role ${role}`, fields, "go" in fields ? goRoleFields : executableRoleFields));
       const prepared = await prepareNative(`the role ${role}`, fields);
       roles.push({ name: role, nodes: fields.nodes ?? 1, ...prepared, ...envFilesOf(name, role, fields, { root, from }) });
       continue;
     }
-    notes.push(...warnOfOthers(name, `the role ${role}`, fields, "page" in fields ? pageFields : roleFields));
     const { hosted, bundles } = await prepareNodeRole(name, path, role, fields, upgrade !== undefined);
     for (const one of bundles) programs.set(one.name, one);
     roles.push(hosted);
@@ -156,7 +139,6 @@ export async function prepareApp(
   const placeOf = (role: { readonly name: string }): number => order.indexOf(role.name);
   roles.sort((a, b) => placeOf(a) - placeOf(b));
   if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
-  notes.push(...warnOfClientFields(name, definition));
   const hosted: HostedApp = {
     name,
     description: definition.description ?? "",

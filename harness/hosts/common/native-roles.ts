@@ -59,7 +59,6 @@ export const runsNatively = (role: App["roles"][string]): role is CommandRole | 
 
 export const isNative = (role: App["roles"][string]): role is GoRole | ExecutableRole => "go" in role || "executable" in role;
 
-/** A role of another kind may keep data of its own under these names. */
 export const isContainer = (role: object): role is ImageRole | ComposeRole =>
   ("image" in role || "services" in role) && !["entry", "go", "executable", "command"].some((field) => field in role);
 

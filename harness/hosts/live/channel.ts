@@ -3,34 +3,13 @@
  * Named pipes allow that. They also notify the supervisor when this side is gone, however it ended.
  */
 
-import { type ChildProcess, type IOType, spawn } from "node:child_process";
 import { closeSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { jsonLine } from "../../text/json-line.ts";
 import { openPipes, readPipe } from "../common/named-pipes.ts";
-import { classified } from "../nodejs/diagnostics/observations.ts";
 import { helperFile } from "./helpers.ts";
-import { checkIsolation } from "./isolation/availability.ts";
-import { startIsolated } from "./isolation/sandbox.ts";
+import { type Confinement, launch } from "./isolation/launch.ts";
 import type { News, RunSpec, Turn } from "./orders.ts";
-
-/** In a session of its own, where no Ctrl-C reaches it. @throws if the app cannot be isolated */
-function startSupervisor({ system, old }: RunSpec, stdio: (IOType | number)[]): ChildProcess {
-  const args = [helperFile("supervisor")];
-  if ("command" in system || system.isolation === undefined) return spawn(process.execPath, args, { stdio, detached: true });
-  const unavailable = checkIsolation();
-  if (unavailable !== undefined)
-    throw new Error(
-      `${classified("unsupported", "the app asks for isolation")}, but ${unavailable.reason}, so nothing was started; ${unavailable.remedy}. Or remove the key \`isolation\`, which lets its programs reach your own databases and files`,
-    );
-  const { from, kept, isolation } = system;
-  const needed = [system, old?.system].flatMap((one) => (one !== undefined && "needed" in one ? one.needed : []));
-  const readable = [...isolation.readable.map((path) => resolve(from, path)), ...needed];
-  return startIsolated(
-    { project: resolve(from, isolation.project), readable, writable: [kept], orphaned: kept },
-    { args, stdio },
-  );
-}
 
 /** The supervisor may have another working directory. */
 function withAbsolutePaths<Part extends Pick<RunSpec, "system">>(spec: Part): Part {
@@ -44,11 +23,12 @@ export class Channel {
   private readonly buffer = Buffer.allocUnsafe(1 << 16);
   private failure = "the process that supervises this run has ended";
 
-  constructor(spec: RunSpec) {
+  constructor(spec: RunSpec, confinement: Confinement) {
     const [orders, news] = openPipes();
     [this.writes, this.reads] = [orders.writes, news.reads];
     try {
-      startSupervisor(spec, ["ignore", "ignore", "inherit", orders.reads, news.writes]).unref();
+      const stdio = ["ignore", "ignore", "inherit", orders.reads, news.writes] as const;
+      launch(confinement, { args: [helperFile("supervisor")], stdio }).unref();
     } catch (error) {
       this.failure = (error as Error).message;
       return;

@@ -122,7 +122,7 @@ describe("an app of executables", () => {
   it("is not started live if its disk has a folder that would be a real one", async () => {
     const fields = 'executable: "true", ports: {}, empty: ["/data/own/", "/var/lib/store/"]';
     const { status, said } = await run(scenario("real-folder", { fields }), "--live");
-    expect(said).toContain("lists /var/lib/store/ under `empty`, which in a live run is a path of this computer");
+    expect(said).toContain("lists /var/lib/store/ under `empty`, which without isolation is a path of this computer");
     expect(status).toBe(2);
   });
 

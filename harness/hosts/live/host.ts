@@ -12,15 +12,16 @@ import { collectObservations, isObserving } from "../nodejs/diagnostics/observat
 import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
 import { ProxiedCluster } from "./cluster.ts";
 import { liveDatabases } from "./databases/index.ts";
+import { type AppIsolation, appConfinement } from "./isolation/app-sandbox.ts";
 import { NativeClientNode } from "./native-client.ts";
 import { ClientNode } from "./nodes.ts";
 import type { AppFiles } from "./orders.ts";
-import { runLive } from "./run.ts";
+import { findStartProblem, runLive } from "./run.ts";
 import { ServerNode, starts } from "./server-node.ts";
 import { compareLive, liveMigrationOf, type RoleShape } from "./upgrades/compare.ts";
 
 /** What is known of an app before any run: plain data, written into the bundle of the user's own files. */
-export interface LiveApp extends Omit<AppFiles, "kept"> {
+export interface LiveApp extends Omit<AppFiles, "kept" | "isIsolated">, AppIsolation {
   readonly name: string;
   readonly description: string;
   readonly timeoutMs: number;
@@ -85,9 +86,9 @@ function whyNoScripts({ name, services }: LiveApp): string | undefined {
 
 /** `folder`: the URL of the folder that contains the app's bundles. */
 export function hostLive(app: LiveApp, folder: string): System {
-  const { name, description, timeoutMs, roles, from, root, isolation, nativeClient } = app;
+  const { name, description, timeoutMs, roles, from, root, nativeClient } = app;
   const kept = fileURLToPath(new URL(".", folder));
-  const filesOf = ({ bundle, from, root, entries, nativeRoles, nativeClient, needed }: LiveApp): AppFiles => ({
+  const filesOf = ({ bundle, from, root, entries, nativeRoles, nativeClient }: LiveApp, isIsolated: boolean): AppFiles => ({
     bundle,
     from,
     root,
@@ -95,8 +96,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     entries,
     nativeRoles,
     nativeClient,
-    needed,
-    isolation,
+    isIsolated,
   });
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
@@ -104,8 +104,8 @@ export function hostLive(app: LiveApp, folder: string): System {
   const secrets = app.envFiles.map((file) => readEnvFile(file));
   const mask = maskOf(secrets);
   const inspection = { services: app.services, timings: { pausesMs: {}, lagsMs: {} } };
+  const oldAppOf = (old: System | undefined): LiveApp | undefined => (old?.world as LiveWorld | undefined)?.app;
   const needsGuard =
-    isolation === undefined &&
     Object.keys(app.services).length > 0 &&
     Object.values(app.shapes).some(({ kind }) => ["command", "go", "executable"].includes(kind));
   const guarded = new Set<string>();
@@ -121,14 +121,23 @@ export function hostLive(app: LiveApp, folder: string): System {
     secrets,
     refuses,
     app,
+    findStartProblem({ scenario, old, consent }) {
+      const confinement = appConfinement(app, oldAppOf(old), kept, consent);
+      const sentence = confinement.kind === "sandbox" ? undefined : (app.needsSandbox ?? oldAppOf(old)?.needsSandbox);
+      return sentence === undefined ? findStartProblem(scenario, confinement) : { sentence, code: "own-file" };
+    },
     compareVersions: (old, workload) => compareLive((old.world as LiveWorld).app, app, workload),
     whyNoScripts: () => whyNoScripts(app),
     scanProject: (loadedFiles) => scanProject(root, from, loadedFiles),
     moments: ["fact"],
     run(setup, plan, seed, options) {
       const { scenario } = setup;
+      const old = oldAppOf(setup.old);
+      const confinement = appConfinement(app, old, kept, setup.consent);
+      const isIsolated = confinement.kind === "sandbox";
       // The guard against a developer's own database checks the version that starts first. So the new one runs once by itself.
       if (
+        !isIsolated &&
         needsGuard &&
         scenario.old !== undefined &&
         scenario.old.only === undefined &&
@@ -140,11 +149,11 @@ export function hostLive(app: LiveApp, folder: string): System {
         guarded.add(JSON.stringify(scenario.options));
       }
       const observations = isObserving() ? `${kept}observations.jsonl` : undefined;
-      const old = (setup.old?.world as LiveWorld | undefined)?.app;
       const clients: Clients = { workload: setup.workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };
       const recording = runLive(setup, plan, seed, options, {
-        system: { ...filesOf(app), observations },
-        old: old && filesOf(old),
+        confinement,
+        system: { ...filesOf(app, isIsolated), observations },
+        old: old && filesOf(old, isIsolated),
         migrationOf: (database) => liveMigrationOf(database, old!, app) as PendingMigration,
         inspection: setup.workload.usesInstruments && inspection,
         nodes: (remote, instruments) => ({

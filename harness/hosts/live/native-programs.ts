@@ -16,7 +16,11 @@ import type { AppFiles, NativeEntry } from "./orders.ts";
 import type { Outline } from "./outline.ts";
 import { isMoved } from "./supervisor/app/node-paths.ts";
 
-export interface LiveNativePrograms extends Pick<AppFiles, "nativeRoles" | "nativeClient" | "needed"> {
+export interface LiveNativePrograms extends Pick<AppFiles, "nativeRoles" | "nativeClient"> {
+  /** The real paths that its executables read, which a sandbox must show. */
+  readonly needed: readonly string[];
+  /** Why these programs would write to the files of this computer without a sandbox. */
+  readonly needsSandbox: string | undefined;
   readonly built: readonly Bundle<Buffer>[];
   /** See `System.unavailable`. */
   readonly unavailable: ReturnType<typeof findMissing>;
@@ -41,6 +45,7 @@ export async function prepareNativePrograms(
     );
   const unavailable = findMissing(name, outline.needs, from);
   const built: Bundle<Buffer>[] = [];
+  let needsSandbox: string | undefined;
   async function build(whose: string, go: string): Promise<NonNullable<NativeEntry["program"]>> {
     const { hosted, executable } = await prepareGoProgram(`${name}: ${whose}`, go, from, compiles, thisComputer);
     if (executable !== undefined) built.push(executable);
@@ -52,10 +57,8 @@ export async function prepareNativePrograms(
     const placeOf = (one: string): string => posix.resolve(one.startsWith("/") ? one : toSimulatedPath(resolve(from, one), root));
     // The program would be given that path as it is, and write to the files of this computer.
     const outside = empty.find((one) => !isMoved(placeOf(one)));
-    if (outside !== undefined && "executable" in fields && !outline.isolation)
-      throw new BundleError(
-        `${name}: ${whose} lists ${outside} under \`empty\`, which in a live run is a path of this computer; use one under /data, or set \`isolation: true\``,
-      );
+    if (outside !== undefined && "executable" in fields)
+      needsSandbox ??= `${name}: ${whose} lists ${outside} under \`empty\`, which without isolation is a path of this computer; use one under /data, or run with isolation`;
     const copies = readable
       .map((one) => resolve(from, one))
       .map((real) => [isWithin(real, root) ? posix.resolve(toSimulatedPath(real, root)) : real, relative(root, real)] as const);
@@ -70,8 +73,8 @@ export async function prepareNativePrograms(
   const nativeRoles: Record<string, NativeEntry> = {};
   for (const [role, fields] of roles) nativeRoles[role] = await prepare(`the role ${role}`, fields);
   const nativeClient = app.client && (await prepare("the client", app.client));
-  const needed = outline.isolation ? outline.needs.flatMap((needs) => pathsOf(needs, from, root)) : [];
-  return { nativeRoles, nativeClient, needed, built, unavailable };
+  const needed = outline.needs.flatMap((needs) => pathsOf(needs, from, root));
+  return { nativeRoles, nativeClient, needed, needsSandbox, built, unavailable };
 }
 
 /** The real files and folders that an executable reads. */

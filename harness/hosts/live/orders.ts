@@ -47,19 +47,17 @@ export interface AppFiles {
   readonly entries: Readonly<Record<string, Entry>>;
   readonly nativeRoles: Readonly<Record<string, NativeEntry>>;
   readonly nativeClient?: NativeEntry | undefined;
-  /** In an isolated run: the real paths that its executables read. */
-  readonly needed: readonly string[];
   /** Given while `init` observes the programs under Node: the file in `kept` to which they append what they need. */
   readonly observations?: string | undefined;
-  /** Given if the app's file asks for isolation. The paths count from the folder of that file. */
-  readonly isolation?: { readonly project: string; readonly readable: readonly string[] } | undefined;
+  /** Whether the supervisor has a sandbox of its own. */
+  readonly isIsolated: boolean;
 }
 
 /** One program for all servers, which talks on its standard input and output. */
 export interface ProgramCommand {
   readonly command: readonly string[];
-  /** Whether HOME and TMPDIR name the node's own folder. A program that also runs in the simulation relies on having those to itself. */
-  readonly hasOwnHome?: boolean;
+  /** The folder from which the path of the program counts. */
+  readonly from: string;
   /** Files to copy into each node's folder, as paths from the folder `from`. */
   readonly files?: { readonly from: string; readonly paths: readonly string[] } | undefined;
 }

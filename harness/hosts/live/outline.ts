@@ -1,5 +1,6 @@
 /** Converts an app's definition to plain data. Each function in it is replaced by `true`. */
 
+import { findUnknownField } from "../apps/known-fields.ts";
 import type { App, AppRole, PostgresOptions } from "../common/define.ts";
 import { type Needs, needsOf } from "../common/needs.ts";
 
@@ -18,6 +19,8 @@ export interface Outline extends Pick<App, "description" | "timeoutMs" | "mainte
   readonly roles?: Readonly<Record<string, RoleOutline>>;
   readonly client?: RoleOutline;
   readonly needs: readonly Needs[];
+  /** See `findUnknownField`. An outline with it has no other field. */
+  readonly unknownField?: string;
   readonly connect?: unknown;
   readonly operate?: unknown;
   readonly ready?: unknown;
@@ -27,36 +30,9 @@ export interface Outline extends Pick<App, "description" | "timeoutMs" | "mainte
 }
 
 export function outlineText(app: Partial<App> | undefined): string {
-  const {
-    description,
-    timeoutMs,
-    roles,
-    client,
-    connect,
-    operate,
-    ready,
-    setup,
-    facts,
-    isolation,
-    maintenance,
-    doesNotTolerate,
-  } = app ?? {};
-  const fields = {
-    description,
-    timeoutMs,
-    roles,
-    client,
-    connect,
-    operate,
-    ready,
-    setup,
-    facts,
-    isolation,
-    maintenance,
-    doesNotTolerate,
-  };
+  const unknownField = findUnknownField(app ?? {});
   return JSON.stringify(
-    { ...fields, needs: needsOf(app ?? {}), compose: app?.compose ?? app?.kubernetes },
+    unknownField === undefined ? { ...app, needs: needsOf(app ?? {}) } : { unknownField },
     (_key, value: unknown) => {
       if (value instanceof RegExp) return { source: value.source, flags: value.flags };
       return typeof value === "function" ? true : value;

@@ -1,20 +1,18 @@
 /** Builds a module that exports an app as a system of real processes, and finds the files that its programs need. */
 
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, BuildOptions, Plugin } from "esbuild";
+import type { Consent } from "../../worlds/consent.ts";
 import { maintenanceOf, untoleratedOf } from "../apps/check-fields.ts";
 import { defaultClientMs } from "../apps/hosted-app.ts";
 import type { PreparedApp } from "../apps/prepare.ts";
 import { checkResponses } from "../apps/stubs/http-stub.ts";
 import type { App } from "../common/define.ts";
 import { containersAreNotLive, hasContainers } from "../common/native-roles.ts";
-import { ancestorsOf, isTooWide, isWithin } from "../common/paths.ts";
 import { findReplacements } from "../nodejs/add-ons/replace.ts";
 import { type Bundle, BundleError, rootOf } from "../nodejs/modules/bundle.ts";
 import { Resolver } from "../nodejs/modules/resolve.ts";
@@ -24,9 +22,11 @@ import { readMigrations } from "../simulated-databases/postgres/migrations.ts";
 import { standaloneOnly } from "./databases/mongodb/commands.ts";
 import { helperFile } from "./helpers.ts";
 import type { LiveApp } from "./host.ts";
+import { isolationOf } from "./isolation/app-sandbox.ts";
 import { prepareNativePrograms } from "./native-programs.ts";
 import type { Entry } from "./orders.ts";
 import { type Outline, outlineText, type RoleOutline } from "./outline.ts";
+import { readOutline } from "./read-outline.ts";
 import { sourcePathOptions, withSourcePaths } from "./source-paths.ts";
 import { isStub } from "./stubs.ts";
 import { shapeOf } from "./upgrades/compare.ts";
@@ -42,14 +42,23 @@ const withRequire =
  *
  * `name` is the app's name in messages, which is its path as the scenario gives it. Pass `definition` if the app's file has been
  * evaluated already. Without `compiles`, the app will not run.
- * @throws BundleError
+ * @throws BundleError, NoSandboxError
  */
-export async function prepareLive(name: string, path: string, definition?: App, compiles = true): Promise<PreparedApp> {
+export async function prepareLive(
+  name: string,
+  path: string,
+  definition?: App,
+  compiles = true,
+  consent?: Consent,
+): Promise<PreparedApp> {
   const [from, root] = [dirname(path), rootOf(path)];
   const places = { "import.meta.url": pathToFileURL(path).href, "import.meta.dirname": from, __dirname: from };
   const define = Object.fromEntries(Object.entries(places).map(([key, value]) => [key, JSON.stringify(value)]));
   const appBundle = named((await bundle(path, { format: "esm", define })).text);
-  const app = JSON.parse(definition === undefined ? readOutline(name, appBundle) : outlineText(definition)) as Outline;
+  const app = JSON.parse(
+    definition === undefined ? await readOutline(name, path, appBundle, consent) : outlineText(definition),
+  ) as Outline;
+  if (app.unknownField !== undefined) throw new BundleError(`${name}: ${app.unknownField}`);
   if (typeof app.connect === "string") throw new BundleError(`${name}: ${clientsAreNotLive}`);
   if (hasContainers(app)) throw new BundleError(`${name}: ${containersAreNotLive}`);
   const roles = Object.entries(app.roles ?? {});
@@ -83,15 +92,6 @@ export async function prepareLive(name: string, path: string, definition?: App, 
   }
   const isolation = isolationOf(name, app, path);
   const { built, unavailable, ...nativePrograms } = await prepareNativePrograms(name, path, app, compiles);
-  if (
-    app.isolation === undefined &&
-    roles.some(
-      ([, { command, go, executable, options }]) => (command ?? go ?? executable ?? Object(options?.setup).command) !== undefined,
-    )
-  )
-    notes.push(
-      `${name} runs without isolation, so its commands can reach your own databases and files; add \`isolation: true\` to it`,
-    );
   const live: LiveApp = {
     name,
     description: app.description ?? "",
@@ -120,32 +120,6 @@ export async function prepareLive(name: string, path: string, definition?: App, 
   return { module, programs: [...programs.values(), ...built] };
 }
 
-/** @throws BundleError if the value is invalid */
-function isolationOf(name: string, { isolation: value, roles = {} }: Outline, path: string): LiveApp["isolation"] {
-  const from = dirname(path);
-  if (value === undefined || value === false) return undefined;
-  const { readable = [], ...others } = Object(value) as { readonly readable?: unknown };
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value) && Object.keys(others).length === 0;
-  if ((value !== true && !isObject) || !Array.isArray(readable) || readable.some((one) => typeof one !== "string"))
-    throw new BundleError(
-      `${name}: expected true, false or { readable: ["../../library"] } as \`isolation\`, found ${JSON.stringify(value)}`,
-    );
-  const missing = readable.find((one) => !existsSync(resolve(from, one)));
-  if (missing !== undefined)
-    throw new BundleError(
-      `${name} lists ${missing} under \`readable\`, and there is no such file or folder; write its path relative to this file`,
-    );
-  // A project in another language has no package.json, so its folder shows only in where its commands start.
-  const starts = Object.values(roles).flatMap(({ cwd, options }) => [cwd, Object(options?.setup).cwd]);
-  const folders = starts.flatMap((cwd) => (typeof cwd === "string" ? resolve(from, cwd) : [])).filter((one) => !isTooWide(one));
-  const wide = starts.map((cwd) => resolve(from, String(cwd ?? "."))).find((one) => isTooWide(one) && isWithin(from, one));
-  if (wide !== undefined)
-    throw new BundleError(`${name}: isolation needs a project in a folder of its own, found ${wide}; move the project into one`);
-  const known = [rootOf(path), process.cwd(), ...folders];
-  const project = ancestorsOf(from).findLast((one) => known.includes(one) && !isTooWide(one)) ?? from;
-  return { project: relative(from, project), readable: [...readable, ...folders.map((one) => relative(from, one))] };
-}
-
 function checkRole(whose: string, { entry, command, go, executable, ports, service, options, ...rest }: RoleOutline): void {
   if ("page" in rest)
     throw new BundleError(`${whose} is a page, which runs only in the simulation; run it without --live and without \`command\``);
@@ -170,24 +144,6 @@ function checkRole(whose: string, { entry, command, go, executable, ports, servi
 
 function named(text: string): Bundle {
   return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.mjs`, text };
-}
-
-/** In a process of its own that can reach nothing, as the file may import drivers that the simulation cannot host. */
-function readOutline(name: string, { name: file, text }: Bundle): string {
-  const folder = mkdtempSync(join(tmpdir(), "seedquake-app-"));
-  try {
-    writeFileSync(join(folder, file), text);
-    const { status, output } = spawnSync(process.execPath, [helperFile("supervisor"), join(folder, file)], {
-      stdio: ["ignore", "ignore", "pipe", "pipe"],
-      encoding: "utf8",
-      timeout: 60_000,
-      killSignal: "SIGKILL",
-    });
-    if (status !== 0) throw new BundleError(`${name}: ${output[2]?.trim() || "its import did not finish"}`);
-    return output[3]!;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
 }
 
 /** JavaScript runs as it is. TypeScript, and a program with `replace`, is bundled into one file beside its entry. */

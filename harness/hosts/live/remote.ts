@@ -7,6 +7,7 @@ import type { MigrationOutcome } from "../../worlds/upgrades/rollouts.ts";
 import type { WatchedServer } from "../apps/lifetime/servers.ts";
 import type { RunInfo } from "../common/define.ts";
 import { Channel } from "./channel.ts";
+import type { Confinement } from "./isolation/launch.ts";
 import type { News, NodeNews, Order, RunSpec } from "./orders.ts";
 
 export class Remote {
@@ -23,8 +24,8 @@ export class Remote {
   private readonly orders: Order[] = [];
   private readonly unread = new Map<NodeId, NodeNews[]>();
 
-  constructor(spec: RunSpec) {
-    this.channel = new Channel(spec);
+  constructor(spec: RunSpec, confinement: Confinement) {
+    this.channel = new Channel(spec, confinement);
   }
 
   /** It goes out after the handler, so an operation is in the history before anything of it happens. */

@@ -5,7 +5,8 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import type { Protocol } from "../../protocol.ts";
 import { defaultBudgets } from "../../sim/index.ts";
 import type { ClusterOptions } from "../../sim/options.ts";
-import type { Plan } from "../../worlds/scenario.ts";
+import type { StartProblem } from "../../worlds/consent.ts";
+import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import { Simulation } from "../../worlds/simulation.ts";
 import type { Setup, WorldOptions } from "../../worlds/world.ts";
 import { describeServers } from "../apps/lifetime/description.ts";
@@ -15,14 +16,17 @@ import { runInfoOf } from "../common/run-info.ts";
 import { withRemarks } from "../machine/activity.ts";
 import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
 import type { LiveCluster } from "./cluster.ts";
+import { findUnsetVariable, resolveVariables } from "./environment.ts";
 import { LiveInstruments } from "./gate/instruments.ts";
 import type { Timings } from "./gate/messages.ts";
+import { type Confinement, whyRefused } from "./isolation/launch.ts";
 import type { RunSpec } from "./orders.ts";
 import { Remote } from "./remote.ts";
 
 /** What a kind of system puts into its runs. */
 export interface Staging {
   readonly system: RunSpec["system"];
+  readonly confinement: Confinement;
   /** In a scenario with `old`: that version, and what migrates a database from it. */
   readonly old?: RunSpec["system"] | undefined;
   migrationOf?(database: string): PendingMigration;
@@ -42,6 +46,28 @@ const overload = { load: 2, lateMs: 1_000 };
 const watch = { forUs: 1_000_000, maxEvents: Number.POSITIVE_INFINITY } as const;
 const withoutDelays = { latency: { kind: "constant", us: 0 }, lossPpm: 0, duplicatePpm: 0 } as const;
 
+/** See `World.findStartProblem`. */
+export function findStartProblem(scenario: Scenario, confinement: Confinement): StartProblem | undefined {
+  const refusal = whyRefused(confinement);
+  if (refusal !== undefined) return { sentence: refusal, code: "no-sandbox" };
+  const unset = findUnsetVariable(scenario);
+  return unset === undefined ? undefined : { sentence: unset, code: "unknown-name" };
+}
+
+function specOf({ scenario, protocol }: Setup, { system, old, inspection }: Staging): RunSpec {
+  const { servers, clients, policy, options, old: version } = scenario;
+  return {
+    system,
+    old: version === undefined || version.only === "new" ? undefined : { system: old!, env: resolveVariables(version.options) },
+    servers,
+    clients,
+    asked: policy.role ?? protocol.roles[0]!.name,
+    timeoutMs: policy.timeoutMs,
+    env: resolveVariables(options),
+    timings: inspection?.timings,
+  };
+}
+
 export function runLive(
   setup: Setup,
   plan: Plan,
@@ -49,30 +75,14 @@ export function runLive(
   { beat, script, step, purpose }: WorldOptions,
   staging: Staging,
 ): Recording {
-  const { servers, clients, policy, options } = setup.scenario;
+  const { servers } = setup.scenario;
   if (process.platform === "win32") {
     const sentence = "real processes need signals and named pipes, which Windows lacks; run this under WSL";
     const stop = { family: "budget", check: "cannot-host", sentence, atUs: 0 } as const;
     return { history: [], trace: [], effects: new Map(), digest: "0".repeat(16), events: 0, healAtUs: 0, endUs: 0, stop };
   }
-  const asked = policy.role ?? setup.protocol.roles[0]!.name;
-  const env = options as RunSpec["env"];
-  const { system, inspection } = staging;
-  const version = setup.scenario.old;
-  const old =
-    version === undefined || version.only === "new"
-      ? undefined
-      : { system: staging.old!, env: version.options as RunSpec["env"] };
-  const remote = new Remote({
-    system,
-    old,
-    servers,
-    clients,
-    asked,
-    timeoutMs: policy.timeoutMs,
-    env,
-    timings: inspection?.timings,
-  });
+  const { inspection } = staging;
+  const remote = new Remote(specOf(setup, staging), staging.confinement);
   let instruments: LiveInstruments | undefined;
   let cluster: LiveCluster | undefined;
   const restarts: { readonly node: string; readonly atUs: number }[] = [];

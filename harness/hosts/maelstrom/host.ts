@@ -12,7 +12,7 @@ import { type BundledJavaScript, type BundledModule, javaScriptWorld, unbuiltWor
 export type ProgramForm =
   | ({ readonly kind: "javascript" } & BundledJavaScript)
   | ({ readonly kind: "wasi" } & BundledModule)
-  | { readonly kind: "executable"; readonly path: string; readonly hasOwnHome: boolean; readonly files?: ProgramCommand["files"] }
+  | { readonly kind: "executable"; readonly path: string; readonly files?: ProgramCommand["files"] }
   /** A Go package that was not built. `sentence` says why. */
   | { readonly kind: "unbuilt"; readonly sentence: string };
 
@@ -33,7 +33,7 @@ function worldFor(form: ProgramForm, folder: string, usesModule: boolean): Progr
     case "wasi":
       return wasiWorld(form, folder);
     case "executable":
-      return realWorld(form.path, form.hasOwnHome, form.files);
+      return realWorld(form.path, form.files);
     case "unbuilt":
       return unbuiltWorld(form.sentence);
   }

@@ -53,7 +53,7 @@ export async function prepareProgram(name: string, path: string, mode: ProgramMo
   const isJavaScript = /\.[cm]?[jt]s$/.test(path);
   if (isJavaScript && !mode.isLive) return prepareJavaScript(name, path);
   const module = isJavaScript ? await findModuleUse(path) : undefined;
-  return prepared({ name, form: { kind: "executable", path: name, hasOwnHome: false }, module });
+  return prepared({ name, form: { kind: "executable", path: name }, module });
 }
 
 /** A real process may use what cannot be bundled. */
@@ -94,7 +94,7 @@ async function preparePackage(name: string, directory: string, { isLive, compile
         paths.map((path) => [path, readFileSync(join(directory, path))]),
       );
     const { file } = await buildPackage(directory, thisComputer);
-    return prepared({ name, form: { kind: "executable", path: file, hasOwnHome: true, files: { from: directory, paths } } });
+    return prepared({ name, form: { kind: "executable", path: file, files: { from: directory, paths } } });
   } catch (error) {
     // The other scenarios of a suite can run without Go.
     if (error instanceof GoMissingError) return unbuilt(name, error.message);

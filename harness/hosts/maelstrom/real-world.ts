@@ -3,12 +3,15 @@
 import { resolve } from "node:path";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { policies } from "../../worlds/policy.ts";
-import type { System } from "../../worlds/world.ts";
+import type { Setup, System } from "../../worlds/world.ts";
 import { LiveCluster } from "../live/cluster.ts";
+import { type Confinement, confinementOf } from "../live/isolation/launch.ts";
+import type { Sandbox } from "../live/isolation/sandbox.ts";
 import type { ProgramCommand } from "../live/orders.ts";
-import { runLive } from "../live/run.ts";
+import { findStartProblem, runLive } from "../live/run.ts";
 import { RealNode } from "./real-node.ts";
 import { faultsOn, type ProgramWorld, refusing, sharedOf } from "./run-parts.ts";
+import { programSandbox } from "./sandbox.ts";
 
 /** How long time stands still at most for processes that start slowly, in ms. */
 const startMs = 10_000;
@@ -27,21 +30,41 @@ function withCauses(trace: readonly TraceRecord[]): TraceRecord[] {
 
 interface RealWorld extends ProgramWorld {
   readonly program: ProgramCommand;
+  /** The absolute path of the executable or script. */
+  readonly file: string;
 }
 
-const programOf = ({ world }: System): ProgramCommand => (world as Partial<RealWorld>).program!;
+const realWorldOf = ({ world }: System): RealWorld => world as Partial<RealWorld> as RealWorld;
 
 const withArguments = (program: ProgramCommand, args: readonly string[]): ProgramCommand => ({
   ...program,
   command: [...program.command, ...args],
 });
 
-/** `path`: that of an executable file, or of JavaScript. `hasOwnHome` and `files`: see `ProgramCommand`. */
-export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramCommand["files"]): RealWorld {
+/** `path`: that of an executable file, or of JavaScript. `files`: see `ProgramCommand`. */
+export function realWorld(path: string, files?: ProgramCommand["files"]): RealWorld {
   const command = /\.[cm]?js$/.test(path) ? [process.execPath, resolve(path)] : [path];
-  const program = { command, hasOwnHome, files };
+  const program = { command, from: process.cwd(), files };
+  const file = resolve(path);
+  // A campaign makes many runs, and finding what a program loads takes time.
+  const sandboxes = new Map<System | undefined, Sandbox>();
+  const confinement = ({ old, consent }: Pick<Setup, "old" | "consent">): Confinement => {
+    const worlds = [{ file, program }, ...(old === undefined ? [] : [realWorldOf(old)])];
+    const folders = worlds.flatMap((one) => one.program.files?.from ?? []);
+    if (!sandboxes.has(old))
+      sandboxes.set(
+        old,
+        programSandbox(
+          worlds.map((one) => one.file),
+          folders,
+        ),
+      );
+    return confinementOf(consent, sandboxes.get(old)!);
+  };
   return {
     program,
+    file,
+    findStartProblem: (start) => findStartProblem(start.scenario, confinement(start)),
     repeats: false,
     isLive: true,
     policy: { ...policies.program, usesRealTime: true },
@@ -60,8 +83,9 @@ export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramComm
         return !shared.isStarting;
       };
       const recording = runLive(setup, plan, seed, options, {
+        confinement: confinement(setup),
         system: withArguments(program, args),
-        old: setup.old && withArguments(programOf(setup.old), old?.args ?? args),
+        old: setup.old && withArguments(realWorldOf(setup.old).program, old?.args ?? args),
         takesRequests: (node) => nodes[setup.scenario.servers.findIndex(({ id }) => id === node)]?.wire.isReady !== false,
         nodes: (remote) => ({ ...clients, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
         cluster: (given, remote) => {

@@ -7,8 +7,6 @@ import type { Bundle } from "../nodejs/modules/bundle.ts";
 
 /** `Options` are what the app's file gives. `Built` is plain JSON, as it goes to every worker. */
 export interface Service<Options extends object = object, Built = unknown> {
-  /** The names of its options. */
-  readonly fields: readonly string[];
   /**
    * Checks the options and does what is needed only once, such as migrations. It runs before any run, and may read the project.
    * Its `notes` appear in the report. @throws BundleError

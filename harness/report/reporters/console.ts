@@ -167,15 +167,20 @@ export function whyLines({ necessity = [], noReturn }: Why, run: TracedRun, widt
   ];
 }
 
+/** A command that repeats this run, as this user must type it. */
+function typed(command: string, { origin }: ReportedRun, { consentFlag = "" }: Setting): string {
+  return origin.live === true ? command + consentFlag : command;
+}
+
 /** Formats a failure: what went wrong, the events that led there, the replay commands, and the report's path. */
 export function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
   const { out, paint } = setting;
   return [
     ...violationLines(campaign, failure, reported, setting),
     "",
-    `replay    ${paint("cyan", replayOf(reported, out))}`,
+    `replay    ${paint("cyan", typed(replayOf(reported, out), reported, setting))}`,
     // After the whole search, the seed may name another finding.
-    ...(campaign.coverage?.cutShort === true ? [] : [`as found  ${paint("dim", asFound(reported))}`]),
+    ...(campaign.coverage?.cutShort === true ? [] : [`as found  ${paint("dim", typed(asFound(reported), reported, setting))}`]),
     ...aboutLines(failure, reported, setting),
     `report    ${inFolder(out, reported.folder, "report.html")}`,
   ];
@@ -273,12 +278,16 @@ export function campaignLines(
     for (const failure of campaign.failures.slice(1))
       lines.push(`  ${failureSentence(headlineFor(reported.get(failure)!, setting), failure, setting)}`);
   if ((expected || status === "known") && short) {
-    if (verbose) for (const failure of campaign.failures) lines.push(paint("dim", `  ${replayOf(reported.get(failure)!, out)}`));
+    for (const own of verbose ? campaign.failures.map((failure) => reported.get(failure)!) : [])
+      lines.push(paint("dim", `  ${typed(replayOf(own, out), own, setting)}`));
     return lines;
   }
   for (const failure of campaign.failures) {
     const own = reported.get(failure)!;
-    const about = [...(verbose ? [`as found  ${paint("dim", asFound(own))}`] : []), ...aboutLines(failure, own, setting)];
+    const about = [
+      ...(verbose ? [`as found  ${paint("dim", typed(asFound(own), own, setting))}`] : []),
+      ...aboutLines(failure, own, setting),
+    ];
     const inspection = verbose ? inspectionLines(own, setting, (setting.width ?? usualWidth) - indent, paint) : [];
     const whole = [...violationLines(campaign, failure, own, setting), "", ...about, ...inspection];
     if (lines.at(-1) !== "") lines.push("");
@@ -316,7 +325,7 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
       return [
         ...named(failureSentence(isBrief ? visible(describeDamage(disruption)) : headlineFor(own, setting), failure, setting)),
         `  report  ${inFolder(out, own.folder, "report.html")}`,
-        `  replay  ${paint("cyan", replayOf(own, out))}`,
+        `  replay  ${paint("cyan", typed(replayOf(own, out), own, setting))}`,
         ...inspectionHint(own, setting).map((hint) => `  inside  ${hint}`),
       ];
     });

@@ -1,9 +1,25 @@
 /** `env`: what a scenario puts into the environment of an app's servers. An app gets it where a protocol gets its options. */
 
 import type { Options, Protocol } from "../../protocol.ts";
+import { warning } from "../../text/notes.ts";
 import { worldOf } from "../catalogue.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
+
+/** For a value `${NAME}`: the name of the variable of seedquake's own environment that real processes get in its place. */
+export function passedVariable(value: unknown): string | undefined {
+  return /^\$\{([A-Za-z_]\w*)\}$/.exec(String(value))?.[1];
+}
+
+/** A simulated run depends on nothing outside it. */
+export function environmentNotes(written: ScenarioFile["env"], protocol: Protocol): string[] {
+  if (worldOf(protocol).isLive === true) return [];
+  return Object.entries(written ?? {})
+    .filter(([, value]) => passedVariable(value) !== undefined)
+    .map(([name, value]) =>
+      warning(`${name} has the text ${value}, because only real processes get values from the environment`),
+    );
+}
 
 /** The variables as programs see them: texts. */
 export function compileEnvironment(written: ScenarioFile["env"], protocol: Protocol, report: Report): Options {

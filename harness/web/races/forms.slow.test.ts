@@ -29,7 +29,7 @@ it.skipIf(lacks("postgres") || lacks("redis-server"))("race gives the same resul
     {
       command: ["node", "--test", "app.test.js"],
       folder,
-      isIsolated: false,
+      consent: "option" as const,
       hosts: [],
       variables: { DATABASE_URL: "{postgres.url}", REDIS_URL: "{redis.url}" },
       settings: { allow: ["server-errors", "extra-rows", "status-differences"] },

@@ -1,13 +1,13 @@
 /** Finds races with a project's own tests. It runs them under a supervisor, and again without attempts where some have failed or were kept from their effects. */
 
-import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { helperFile } from "../../hosts/live/helpers.ts";
 import { standards } from "../../hosts/live/isolation/endpoints.ts";
-import { startIsolated } from "../../hosts/live/isolation/sandbox.ts";
+import { type Confinement, confinementOf, launch } from "../../hosts/live/isolation/launch.ts";
 import { notTested, warning } from "../../text/notes.ts";
+import type { Consent } from "../../worlds/consent.ts";
 import { abandonedJournals } from "./abandoned-journals.ts";
 import { hostsIn, readProjectVariables } from "./addresses.ts";
 import { joinRuns } from "./joined-runs.ts";
@@ -18,18 +18,21 @@ import type { Test } from "./protocol.ts";
 import { parseResult, type SuiteListener, type SuiteOptions, type SuiteResult } from "./result.ts";
 import { isProgram, isSameTest, needsUnsealedRun, notesOnFiles, racedIn, withUnsealedRun } from "./unsealed-run.ts";
 
-/** The project cannot be isolated, for a reason that the user can remove. */
-export class SandboxError extends Error {}
+export interface RaceOptions extends Omit<SuiteOptions, "isIsolated"> {
+  /** Without it, the tests run in the sandbox. */
+  readonly consent: Consent | undefined;
+}
 
 /**
- * With `isIsolated`, the caller must have checked that isolation is available. When `interrupt` is aborted, the result has what was found
- * until then.
- * @throws SandboxError, or an Error if the supervisor ends without a result
+ * When `interrupt` is aborted, the result has what was found until then.
+ * @throws NoSandboxError, or an Error if the supervisor ends without a result
  */
-export async function raceTests(options: SuiteOptions, listener: SuiteListener, interrupt?: AbortSignal): Promise<SuiteResult> {
+export async function raceTests(given: RaceOptions, listener: SuiteListener, interrupt?: AbortSignal): Promise<SuiteResult> {
+  const hosts = [...given.hosts, ...hostsIn([process.env, ...readProjectVariables(given.folder).reverse()])];
+  const confinement = confinementFor(given, hosts);
+  const options: SuiteOptions = { ...given, isIsolated: confinement.kind === "sandbox" };
   const time = new AbortController();
   if (options.timeMs !== undefined) setTimeout(() => time.abort(), Math.min(options.timeMs, 2 ** 31 - 1)).unref();
-  const hosts = [...options.hosts, ...hostsIn([process.env, ...readProjectVariables(options.folder).reverse()])];
   const agents = {
     node: helperFile("race-agent"),
     nodeSetup: helperFile("race-setup"),
@@ -50,6 +53,7 @@ export async function raceTests(options: SuiteOptions, listener: SuiteListener, 
   ): Promise<TestRunOutcome> => {
     runs++;
     const outcome = await runSupervisor(
+      confinement,
       { ...own, hosts, agents, races, only, unsealed },
       races && own.isReplay === isReplay ? listener : { ...listener, progress() {} },
       { interrupt, time: time.signal },
@@ -204,26 +208,20 @@ async function replay(
   return isOver || isLastSealed || !mayRunAgain(alone) ? alone : run(whole);
 }
 
-function startSupervisor({ isIsolated, folder, hosts }: Order): ChildProcess {
-  const [args, stdio] = [[helperFile("race-supervisor")], ["ignore", "ignore", "inherit", "pipe", "pipe"] as const];
-  // In a session of its own, where no Ctrl-C reaches it.
-  if (!isIsolated) return spawn(process.execPath, args, { cwd: folder, stdio: [...stdio], detached: true });
+function confinementFor({ consent, folder }: RaceOptions, hosts: SuiteOptions["hosts"]): Confinement {
   const names = [...hosts.flatMap(({ host }) => host ?? []), ...Object.values(standards).flatMap((standard) => standard.hosts)];
-  const sandbox = { project: folder, hosts: names.filter((name) => !/^[\d.]+$/.test(name)), copiesPackages: true };
-  try {
-    return startIsolated(sandbox, { args, stdio, cwd: folder });
-  } catch (error) {
-    throw new SandboxError((error as Error).message, { cause: error });
-  }
+  return confinementOf(consent, { project: folder, hosts: names.filter((name) => !/^[\d.]+$/.test(name)), copiesPackages: true });
 }
 
 /** `stops`: what ends the run, by the name of the reason. */
 function runSupervisor(
+  confinement: Confinement,
   order: Order,
   listener: SuiteListener,
   stops: Record<Stop, AbortSignal | undefined>,
 ): Promise<TestRunOutcome> {
-  const child = startSupervisor(order);
+  const stdio = ["ignore", "ignore", "inherit", "pipe", "pipe"] as const;
+  const child = launch(confinement, { args: [helperFile("race-supervisor")], stdio, cwd: order.folder });
   const [orders, events] = [child.stdio[3] as Writable, child.stdio[4] as Readable];
   orders.on("error", () => {}).write(`${JSON.stringify(order)}\n`);
   const ended = new AbortController();

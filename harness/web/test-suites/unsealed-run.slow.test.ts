@@ -24,7 +24,7 @@ async function raceIn(folder: string, command: string, more: Partial<SuiteOption
     join(root, "dist/harness/web/test-suites/race-tests.js")
   )) as typeof import("./race-tests.ts");
   let output = "";
-  const options = { folder, isIsolated: false, hosts: [], settings: {}, saved: [], isReplay: false, variables: {} };
+  const options = { folder, consent: "option" as const, hosts: [], settings: {}, saved: [], isReplay: false, variables: {} };
   const result = await raceTests(
     { ...options, command: command.split(" "), ...more },
     { output: (text) => (output += text), progress() {}, finding() {} },

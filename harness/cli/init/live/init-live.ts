@@ -5,7 +5,8 @@
 
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { checkIsolation } from "../../../hosts/live/isolation/availability.ts";
+import { confinementOf, requireConfinement } from "../../../hosts/live/isolation/launch.ts";
+import { givenConsent, withConsent } from "../../consent.ts";
 import { UsageError } from "../../usage.ts";
 import { extendedAppText, type Server } from "../app-text.ts";
 import { isFromInit, usersText, writeGenerated } from "../generated.ts";
@@ -32,6 +33,7 @@ interface Job {
   readonly found: readonly (string | undefined)[];
   /** Why the server must not be started as the app file describes it, unless the user has changed that. */
   readonly risks: readonly string[];
+  readonly isIsolated: boolean;
   /** The value of `performance.now()` at which the start is given up. */
   readonly deadlineMs: number;
 }
@@ -53,31 +55,20 @@ const otherPaths = [
   "/api-docs/v1/swagger.yaml",
 ];
 
-const asksForIsolation = (text: string): boolean => /^\s*isolation:\s*(?:true|\{)/m.test(text);
+/** Whether the user has written `isolation: false` into the app file. `init` never writes that. */
+const waivesIsolation = (own: string | undefined): boolean => /^(?:(?!\/\/).)*\bisolation["']?\s*:\s*false\b/m.test(own ?? "");
 
-/** A file that was written where isolation is unavailable has no key, and editing it is no decision to run without. */
-function risksOfEditedFile(app: string, text: string): string[] {
-  if (/^(?:(?!\/\/).)*\bisolation["']?\s*:/m.test(text)) return [];
-  return [
-    `${app} has no key \`isolation\`, so nothing was started. Add \`isolation: true\`, or \`isolation: false\` to let its commands reach your own databases and files`,
-  ];
+/** Returns whether the trials run in a sandbox. `own`: the app file, if the user has edited it. @throws NoSandboxError */
+function chooseIsolation(project: string, own: string | undefined): Promise<boolean> {
+  return withConsent((consent) => {
+    const confinement = confinementOf(consent ?? (waivesIsolation(own) ? "app-file" : undefined), { project: resolve(project) });
+    requireConfinement(confinement);
+    return confinement.kind === "sandbox";
+  });
 }
 
-/** Whether the app file gets the key `isolation`, and why nothing may be started if this machine has none. */
-function planIsolation(project: string, app: string): { readonly isIsolated: boolean; readonly risks: readonly string[] } {
-  const unavailable = checkIsolation();
-  if (unavailable === undefined) return { isIsolated: true, risks: [] };
-  const { reason, remedy } = unavailable;
-  const first = `isolation, which keeps a run away from your own data: ${reason}, so nothing was started; ${remedy}`;
-  // Only the user removes the key.
-  if (existsSync(join(project, app)) && asksForIsolation(readFileSync(join(project, app), "utf8")))
-    return { isIsolated: true, risks: [first] };
-  const second = `or, before a run without isolation, check that the server and its migrations take every database's address from \`env\` in ${app} and not from files such as .env or alembic.ini, that they change no file that you need, such as an SQLite database, and that they call no real outside service; then write \`isolation: false\` into that file`;
-  return { isIsolated: false, risks: [first, second] };
-}
-
-/** For a server in any language. Without `makesTrial`, nothing is started. @throws UsageError */
-export function initCommand(
+/** For a server in any language. Without `makesTrial`, nothing is started. @throws UsageError, NoSandboxError */
+export async function initCommand(
   text: string,
   project: string,
   makesTrial: boolean,
@@ -104,16 +95,15 @@ export function initCommand(
       `--command: expected no value for ${overridden}, which must lead to the database that seedquake starts, found one; leave it out`,
       "init",
     );
-  const isolation = planIsolation(project, app);
+  const isIsolated = makesTrial ? await chooseIsolation(project, usersText(join(project, app))) : givenConsent() === undefined;
   const risks = [
-    ...isolation.risks,
     ...(databases.some(({ service }) => service !== "redis") || (databases.length > 0 && !usesSqlite(base))
       ? []
       : [
-          `no driver for PostgreSQL, MySQL or MongoDB was found, so the server was not started: ${isolation.isIsolated ? "seedquake could neither hold its statements nor restore its data" : "requests would change the data that it uses now"}. Add its database to ${app}. If that is SQLite, switch the app to its PostgreSQL or MySQL setting first`,
+          `no driver for PostgreSQL, MySQL or MongoDB was found, so the server was not started: ${isIsolated ? "seedquake could neither hold its statements nor restore its data" : "requests would change the data that it uses now"}. Add its database to ${app}. If that is SQLite, switch the app to its PostgreSQL or MySQL setting first`,
         ]),
     // Under isolation, the app's usual address leads to our server.
-    ...(isolation.isIsolated ? [] : variables.unaddressed).map(
+    ...(isIsolated ? [] : variables.unaddressed).map(
       ({ service, role, port }) =>
         `no variable for the address of ${kinds[service].title} was found, so the server was not started: it would use your own database. Pass it node.address("${role}", ${port}) under \`env\` in ${app}, or remove the role ${role}`,
     ),
@@ -123,23 +113,19 @@ export function initCommand(
     `server: ${text}${text.includes("{port}") ? "" : ", which must listen on the port in the variable PORT"}`,
     variables.example && `environment: ${variables.example}`,
   ];
-  const texts = commandTexts(
-    base,
-    command,
-    databases,
-    variables,
-    isolation.isIsolated ? findHosts(project, base, databases) : undefined,
-  );
-  return writeAndTry({ project, name, base, databases, texts, found, risks, deadlineMs }, progress, makesTrial);
+  const texts = commandTexts(base, command, databases, variables, findHosts(project, base, databases));
+  return writeAndTry({ project, name, base, databases, texts, found, risks, isIsolated, deadlineMs }, progress, makesTrial);
 }
 
 /** For a Node server whose database is not simulated. It needs isolation too, because the guard does not stop native code. */
-export function initLiveNode(server: Server, progress?: Progress, limits?: TimeLimits): Promise<Written> {
-  const [app] = filesOf(server.name);
-  const own = usersText(join(server.project, app));
-  const isolation = planIsolation(server.project, app);
-  const risks = own === undefined ? isolation.risks : risksOfEditedFile(app, own);
-  return initApp(server, progress, { live: liveConfigOf(server.base, isolation.isIsolated), risks, limits });
+export async function initLiveNode(server: Server, progress?: Progress, limits?: TimeLimits): Promise<Written> {
+  await checkLiveNode(server);
+  return initApp(server, progress, { live: liveConfigOf(server.base), limits });
+}
+
+/** @throws NoSandboxError if `initLiveNode` may not start this server */
+export async function checkLiveNode({ project, name }: Server): Promise<void> {
+  await chooseIsolation(project, usersText(join(project, filesOf(name)[0])));
 }
 
 async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): Promise<Written> {
@@ -152,13 +138,12 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
   write(app, texts.app);
 
   const needed = own === undefined || !makesTrial ? [...job.risks] : [];
-  if (own !== undefined) needed.push(...risksOfEditedFile(app, own));
   const works: string[] = [];
   const documentFile = findSchemaFile(base);
   let openapi = documentFile && `../${documentFile}`;
   const mayStart = needed.length === 0;
   if (mayStart) {
-    if (!asksForIsolation(own ?? texts.app)) progress(outsideCalls);
+    if (!job.isIsolated) progress(outsideCalls);
     progress("starting the server and its databases");
     const started = await findServedDocument(job, own ?? texts.app);
     if ("problem" in started) needed.push(started.problem);

@@ -9,10 +9,9 @@ export interface LiveConfig {
   readonly databases: readonly (Database & { readonly hosts: readonly string[] })[];
   /** The variables that lead to the databases. */
   readonly variables: Readonly<Record<string, string>>;
-  readonly isIsolated: boolean;
 }
 
-export function liveConfigOf(base: Codebase, isIsolated: boolean): LiveConfig {
+export function liveConfigOf(base: Codebase): LiveConfig {
   const databases = findDatabases(base);
   // Under Node, a role's name is its host.
   const addressed = (value: string): string =>
@@ -26,7 +25,6 @@ export function liveConfigOf(base: Codebase, isIsolated: boolean): LiveConfig {
       .filter(({ service }) => service !== "redis")
       .map((one) => ({ ...one, hosts: [`localhost:${one.port}`] })),
     variables: Object.fromEntries(ofDatabases.map((name) => [name, addressed(values[name]!)])),
-    isIsolated,
   };
 }
 

@@ -33,24 +33,22 @@ function fileText(
   databases: readonly Database[],
   api: readonly string[],
   optionsOf: (database: Database) => readonly (string | false | undefined)[],
-  isIsolated: boolean,
 ): string {
   const roles = databases.map((database) => {
     const options = [database.name && `database: ${quoted(database.name)}`, ...optionsOf(database)].filter(Boolean).join(", ");
     return `${database.role}: ${database.service}(${options && `{ ${options} }`}),`;
   });
   const imports = ["defineApp", ...databases.map(({ service }) => service).sort()];
-  const isolation = isIsolated ? isolationText : "";
-  return `import { ${imports.join(", ")} } from "seedquake/app";\n\nexport default defineApp({\n${isolation}  roles: {\n${lines([...api, ...roles], 4)}  },\n});\n`;
+  return `import { ${imports.join(", ")} } from "seedquake/app";\n\nexport default defineApp({\n${isolationText}  roles: {\n${lines([...api, ...roles], 4)}  },\n});\n`;
 }
 
-/** `hosts`: given if the run is isolated, by role. */
+/** `hosts`: by role, the names that lead to it in the sandbox. */
 export function commandTexts(
   base: Codebase,
   command: Command,
   databases: readonly Database[],
   { values }: Variables,
-  hosts?: Readonly<Record<string, readonly string[]>>,
+  hosts: Readonly<Record<string, readonly string[]>>,
 ): LiveTexts {
   const expressionOf = (name: string): string | undefined => {
     if (name === "port") return "node.port()";
@@ -79,20 +77,20 @@ export function commandTexts(
     "  ports: { http: 8000 },",
     `  command: (node) => ${words(command.words)},`,
     '  cwd: "..",',
-    `  // Of your own environment it gets only PATH.${hosts ? "" : " Nothing stops its calls to outside services: point them at a stand-in here."}`,
+    "  // Of your own environment it gets only PATH.",
     "  env: (node) => ({",
     ...variables,
     "  }),",
     "},",
   ];
   const optionsOf = (database: Database): (string | false | undefined)[] => {
-    const own = hosts?.[database.role] ?? [];
+    const own = hosts[database.role] ?? [];
     return [
       ...(isSql(database) ? [tool && `setup: { command: ${words(tool)} }`, sql && `sql: ${paths(sql)}`] : []),
       own.length > 0 && `hosts: ${list(own.map(quoted))}`,
     ];
   };
-  const app = fileText(databases, api, optionsOf, hosts !== undefined);
+  const app = fileText(databases, api, optionsOf);
   return { app, tables: tool?.join(" ") ?? sql?.join(", ") };
 }
 

@@ -10,7 +10,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 24, cache: npm }
       - run: npm ci
-      # `isolation` needs bubblewrap, and Ubuntu restricts its namespaces by default.
+      # Real processes run in a sandbox of bubblewrap, and Ubuntu restricts its namespaces by default.
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # seedquake starts its own database servers from these programs.

@@ -13,12 +13,6 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 24, cache: npm }
       - run: npm ci
-      # Live runs with `isolation` need bubblewrap, and Ubuntu restricts its namespaces by default.
-      - run: |
-          if grep -rqs 'isolation:' scenarios; then
-            sudo apt-get update && sudo apt-get install -y bubblewrap
-            sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-          fi
       # Failures do not end this job: `gate` judges them.
       - run: npx seedquake run --shard ${{ matrix.shard }}/2 --shrink none --out part || true
       - if: always()

@@ -1,11 +1,13 @@
 /** What `init` reads from projects in other languages and on other databases, and the app files that it writes for them. */
 
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Command } from "commander";
 import { afterAll, beforeEach, expect, it, vi } from "vitest";
 import { checkIsolation } from "../../../hosts/live/isolation/availability.ts";
 import { writeFiles } from "../../../hosts/nodejs/testing/project.ts";
+import { addIsolationFlag } from "../../consent.ts";
 import { readCommand } from "../live/command.ts";
 import { unsimulatedServices } from "../live/databases.ts";
 import { initCommand, initLiveNode } from "../live/init-live.ts";
@@ -17,7 +19,11 @@ vi.mock("../../../hosts/live/isolation/availability.ts", async (original) => ({
   checkIsolation: vi.fn(),
 }));
 const withoutIsolation = () => vi.mocked(checkIsolation).mockReturnValue({ reason: "it is missing", remedy: "install it" });
-beforeEach(() => void vi.mocked(checkIsolation).mockReset());
+const typeFlags = (...flags: string[]) => addIsolationFlag(new Command().action(() => {})).parse(flags, { from: "user" });
+beforeEach(() => {
+  vi.mocked(checkIsolation).mockReset();
+  typeFlags();
+});
 
 const root = mkdtempSync(join(tmpdir(), "seedquake-init-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -101,8 +107,10 @@ it.each([
     "requests would change the data that it uses now",
   ],
 ])("does not start the server of %j", async (files, reason) => {
-  if (!reason.includes("could neither")) withoutIsolation();
+  if (!reason.includes("could neither")) typeFlags("--no-isolation");
   expect(await written("./server", files, true)).toMatchObject({
+    // The flag holds for this command, and the file is used on other machines too.
+    isolation: true,
     said: expect.stringContaining(reason),
     progress: [],
     isRunnable: false,
@@ -127,45 +135,32 @@ it("asks for isolation, and leads the project's own addresses to its databases",
   ]);
 });
 
-it("starts nothing without isolation, and says what to install or check", async () => {
+it("starts and writes nothing without a sandbox, and says how to get one", async () => {
+  const project = projectOf(python);
   withoutIsolation();
-  expect(await written("./server", python, true)).toMatchObject({
-    isolation: undefined,
-    said: expect.stringMatching(/it is missing, so nothing was started; install it.*check that the server and its migrations/),
-    progress: [],
-    isRunnable: false,
-  });
+  await expect(initCommand("./server", project, true, () => {})).rejects.toThrow(
+    /nothing was started.*it is missing.*install it/s,
+  );
+  expect(existsSync(join(project, "scenarios"))).toBe(false);
 });
 
-it("does not remove the key on a machine without isolation", async () => {
+it("writes a file that asks for isolation with --no-trial, also without a sandbox", async () => {
+  withoutIsolation();
+  expect(await written("./server", python)).toMatchObject({ isolation: true, progress: [], isRunnable: false });
+});
+
+it("takes neither an edit nor a comment for consent", async () => {
   const project = projectOf(python);
+  withoutIsolation();
   await initCommand("./server", project, false, () => {});
-  withoutIsolation();
-  await initCommand("./server", project, true, () => {});
-  expect(readFileSync(join(project, "scenarios/shop.app.ts"), "utf8")).toContain("isolation: true");
+  appendFileSync(join(project, "scenarios/shop.app.ts"), "// isolation: false\n");
+  await expect(initCommand("./server", project, true, () => {})).rejects.toThrow("nothing was started");
 });
 
-it("starts nothing for an edited app file that has no key", async () => {
-  const project = projectOf(python);
-  withoutIsolation();
-  await initCommand("./server", project, true, () => {});
-  appendFileSync(join(project, "scenarios/shop.app.ts"), "// isolation: true\n");
-  const progress: string[] = [];
-  const { lines } = await initCommand("./server", project, true, (line) => progress.push(line));
-  expect(progress).toEqual([]);
-  expect(lines.join(" ")).toContain("has no key `isolation`");
-});
-
-it("starts no Node.js server without isolation, also after an edit that adds no key", async () => {
+it("starts no Node.js server without a sandbox", async () => {
   const project = projectOf({ "package.json": '{ "dependencies": { "mysql2": "*" } }', "server.js": "" });
-  const progress: string[] = [];
-  const init = async (): Promise<string> =>
-    (await initLiveNode(namedServer("server.js", project), (line) => progress.push(line))).lines.join(" ").replace(/\s+/g, " ");
   withoutIsolation();
-  expect(await init()).toContain("it is missing, so nothing was started");
-  appendFileSync(join(project, "scenarios/server.app.ts"), "// edited\n");
-  expect(await init()).toContain("has no key `isolation`");
-  expect(progress).toEqual([]);
+  await expect(initLiveNode(namedServer("server.js", project))).rejects.toThrow("nothing was started");
 });
 
 it("refuses a command that sets the address of a database", async () => {

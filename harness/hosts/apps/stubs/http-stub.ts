@@ -10,8 +10,6 @@ import type { Service } from "../../simulated-databases/service.ts";
 import { type Responses, serveHttpStub } from "./http-stub-server.ts";
 
 export const httpStubService: Service<HttpStubOptions, Responses> = {
-  fields: ["responses"],
-
   build: async ({ responses }, { app, role }) => ({ built: checkResponses(responses, app, role) }),
   load: (responses) => ({ start: (proc) => void startHttpStub(proc, responses) }),
 };

@@ -19,7 +19,6 @@ interface Mail extends MailText {
 }
 
 export const smtpService: Service<object, null> = {
-  fields: [],
   build: async () => ({ built: null }),
   load: () => ({ start: (proc) => void startSmtp(proc) }),
 };

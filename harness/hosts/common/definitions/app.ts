@@ -112,9 +112,10 @@ export interface AppOptions<Op = Operation, Session = unknown, Connection = unkn
    */
   readonly facts?: Facts;
   /**
-   * Runs all real processes in a sandbox, where they reach only the app's roles and their writes to files are discarded. It needs bubblewrap;
+   * Real processes run in a sandbox, where they reach only the app's roles and their writes to files are discarded. It needs bubblewrap;
    * without that, a live run is refused. `readable`: what they may read besides the repository, the system and the toolchains on PATH,
-   * relative to the file that defines the app. Default: no isolation, with a note that `false` turns off. The simulation does not need it.
+   * relative to the file that defines the app. `false` runs them without the sandbox on every machine, where they can change your own
+   * files and databases. Default: `true`. The simulation does not need it.
    */
   readonly isolation?: boolean | { readonly readable?: readonly string[] };
   /** How long a client waits for a response, in ms. Default: 2000. */

@@ -1,7 +1,7 @@
 /** Finds out whether this machine can isolate a run, and what to install or permit if it cannot. */
 
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { orElse } from "../../../text/or-else.ts";
 
 /** Why runs cannot be isolated here. Both are sentences without a final stop. */
@@ -10,8 +10,13 @@ export interface Unavailable {
   readonly remedy: string;
 }
 
-/** Set in every sandbox. */
-export const isolatedVariable = "SEEDQUAKE_ISOLATED";
+/** Exists in every sandbox. Unlike a variable, it is not inherited or set by accident. */
+export const sandboxMarker = "/.seedquake-sandbox";
+
+/** Whether this process runs in one of seedquake's sandboxes, whose first process is bubblewrap. */
+export function isInSandbox(): boolean {
+  return existsSync(sandboxMarker) && orElse(() => readFileSync("/proc/1/comm", "utf8"), "") === "bwrap\n";
+}
 
 /** PostgreSQL refuses to run as root, and a user namespace has only one user. So root has this id inside. */
 const idOfRoot = 1_000;
@@ -63,10 +68,13 @@ function explainFailure(error: string, setting: (name: string) => string | undef
   };
 }
 
-/** Undefined if runs can be isolated. It starts an empty sandbox, which takes a few milliseconds. */
+let hasWorked = false;
+
+/** Undefined if runs can be isolated. The first call starts an empty sandbox, which takes a few milliseconds. */
 export function checkIsolation(): Unavailable | undefined {
   if (process.platform !== "linux")
-    return { reason: "isolation needs Linux", remedy: "use a Linux machine, a virtual machine or WSL 2" };
-  const error = trySandbox();
+    return { reason: "the sandbox needs Linux", remedy: "use a Linux machine, a virtual machine or WSL 2" };
+  const error = hasWorked ? undefined : trySandbox();
+  hasWorked = error === undefined;
   return error === undefined ? undefined : explainFailure(error);
 }

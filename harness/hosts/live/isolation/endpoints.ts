@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import type { Server } from "node:net";
 import { dirname } from "node:path";
 import { serve } from "../inside/guard.ts";
-import { isolatedVariable } from "./availability.ts";
+import { isInSandbox } from "./availability.ts";
 
 export type Endpoint = { readonly host: string; readonly port: number } | { readonly path: string };
 
@@ -42,7 +42,7 @@ export function standardEndpoints(service: string, port: number): Endpoint[] {
 
 /** @throws outside a sandbox, where these places belong to the user's own servers */
 export async function listenAt(server: Server, endpoint: Endpoint): Promise<void> {
-  if (process.env[isolatedVariable] === undefined) throw new Error("standard ports and sockets are used only in an isolated run");
+  if (!isInSandbox()) throw new Error("standard ports and sockets are used only in an isolated run");
   if ("path" in endpoint) {
     mkdirSync(dirname(endpoint.path), { recursive: true });
     rmSync(endpoint.path, { force: true });

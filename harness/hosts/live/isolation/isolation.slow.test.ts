@@ -1,16 +1,15 @@
 /** Live runs of a project whose own configuration names the developer's database, for which this test starts a stand-in. */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { command, environment } from "../../../dev/testing/command.ts";
 import { postgresClient } from "../databases/postgres/client.ts";
 import { lacks, lacksIsolation, startServer } from "../databases/testing/servers.ts";
 import { realPostgres } from "../supervisor/services.ts";
 import { project } from "../testing/project.ts";
 
-const { folder, write, run, read, leftOver } = project();
+const { write, run, read, leftOver } = project();
 const python = ["/usr/bin/python3", "python3"].find((name) => spawnSync(name, ["-c", "import psycopg"]).status === 0);
 if (python === undefined) console.warn("skipped: Python lacks psycopg; run: sudo apt-get install python3-psycopg");
 
@@ -107,21 +106,4 @@ describe.skipIf(python === undefined || lacksIsolation() || lacks("postgres"))("
     );
     expect(said).toContain(`its last output was: ${"postgres ".repeat(6)}second`);
   });
-});
-
-it("starts nothing for a file that asks for isolation on a machine without it", async () => {
-  write(
-    "touch.app.ts",
-    'import { defineApp } from "seedquake/app";',
-    'export default defineApp({ isolation: true, operate: () => 0, roles: { api: { cwd: ".", command: ["/bin/sh", "-c", ": > started"] } } });',
-  );
-  write("touch.yaml", "app: ./touch.app.ts", "workload: { counter: { operations: 1, within: 10ms } }", "runs: 1");
-  write("bin/bwrap", "#!/bin/sh", "echo 'bwrap: No permissions to create new namespace' >&2; exit 1");
-  const env = { ...environment, PATH: `${join(folder, "bin")}:${process.env["PATH"]}` };
-  const { status, stdout, stderr } = spawnSync(process.execPath, [command, "run", "touch.yaml", "--workers", "1"], {
-    cwd: folder,
-    env,
-  });
-  expect(`${stdout}${stderr}`.replace(/\s+/g, " ")).toMatch(/asks for isolation, but .*No permissions.*permit user namespaces/);
-  expect([status, existsSync(join(folder, "started"))]).toEqual([3, false]);
 });

@@ -3,7 +3,7 @@
 import dgram from "node:dgram";
 import { existsSync, readFileSync } from "node:fs";
 import { parseQuery } from "../../common/dns-query.ts";
-import { isolatedVariable } from "./availability.ts";
+import { isInSandbox } from "./availability.ts";
 
 /** What has been refused since the sandbox started. */
 export interface Refusals {
@@ -40,7 +40,7 @@ function counters(): Pick<Refusals, "unroutable" | "closedPorts"> {
  * @throws outside a sandbox
  */
 export async function watchOutside(addressOf: (host: string) => string | undefined = () => undefined): Promise<Outside> {
-  if (process.env[isolatedVariable] === undefined) throw new Error("this process was expected to be isolated, and is not");
+  if (!isInSandbox()) throw new Error("this process was expected to be isolated, and is not");
   const hosts: string[] = [];
   const lookup = (address: string, _options: unknown, done: (error: null, address: string, family: number) => void): void =>
     process.nextTick(done, null, address, 4);

@@ -27,7 +27,7 @@ import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import net from "node:net";
 import { watchOutside } from "./outside.ts";
-import { startIsolated } from "./sandbox.ts";
+import { confinementOf, launch } from "./launch.ts";
 const [mode, top, port] = process.argv.slice(2);
 const attempt = (work) => { try { return String(work() ?? "done"); } catch (error) { return error.code; } };
 const dial = (...args) => new Promise((done) => net.connect(...args).on("connect", () => done("connected")).on("error", (error) => done(error.code)));
@@ -53,7 +53,7 @@ async function inner() {
   process.exit(0);
 }
 if (mode === "inner") inner();
-else startIsolated({ project: top + "/project", hosts: ["db"], writable: [top + "/kept"] }, { args: [__filename, "inner", top, port], stdio: ["ignore", "inherit", "inherit"] });
+else launch(confinementOf(undefined, { project: top + "/project", hosts: ["db"], writable: [top + "/kept"] }), { args: [__filename, "inner", top, port], stdio: ["ignore", "inherit", "inherit"] });
 `;
 
 const nobody = 65_534;

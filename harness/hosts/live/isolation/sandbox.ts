@@ -1,11 +1,10 @@
-/** Starts a Node.js process in new network, mount and process namespaces. Everything that it starts is isolated with it. */
+/** Builds the command that runs a program in new network, mount and process namespaces. Everything that it starts is isolated with it. */
 
-import { type ChildProcess, type IOType, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readlinkSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, hostname, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { ancestorsOf, isTooWide, isWithin, realPathOf } from "../../common/paths.ts";
-import { isolatedVariable, namespaceOptions } from "./availability.ts";
+import { ancestorsOf, isWithin, realPathOf } from "../../common/paths.ts";
+import { namespaceOptions, sandboxMarker } from "./availability.ts";
 import { copyOf, type Mount, overlayOf, readOnly, writable } from "./project-mounts.ts";
 import { repositoryOf, socketsIn, systemFolders, toolchainsOf } from "./visible.ts";
 
@@ -13,6 +12,8 @@ import { repositoryOf, socketsIn, systemFolders, toolchainsOf } from "./visible.
 export interface Sandbox {
   /** Its whole repository is visible, and what is written there is discarded. */
   readonly project: string;
+  /** The same for further projects, such as the old version in an upgrade. */
+  readonly otherProjects?: readonly string[];
   /** Names that lead to 127.0.0.1. */
   readonly hosts?: readonly string[];
   /** Further files and folders that can be read. */
@@ -25,21 +26,11 @@ export interface Sandbox {
   readonly orphaned?: string;
 }
 
-export interface IsolatedLaunch {
-  /** The arguments of `node`. */
-  readonly args: readonly string[];
-  /** Up to 9 descriptors, as for `spawn`. The process must exit when its channel to the caller closes. */
-  readonly stdio: readonly (IOType | number)[];
-  /** Default: the working directory, or the project if that is not within the repository. */
-  readonly cwd?: string;
-  /** Default: our own. */
-  readonly env?: Readonly<Record<string, string | undefined>>;
-}
-
 /** Empty in a sandbox, and writable. Clients of MySQL on Red Hat look for its socket in the last one. */
 const scratchFolders = ["/tmp", "/var/tmp", "/run", "/dev/shm", "/var/lib/mysql"];
 const devices = ["null", "zero", "full", "random", "urandom"].map((name) => `/dev/${name}`);
 const links = {
+  [sandboxMarker]: "/dev/null",
   "/var/run": "/run",
   "/dev/fd": "/proc/self/fd",
   "/dev/stdin": "/proc/self/fd/0",
@@ -106,33 +97,40 @@ function linksTo(path: string, depth = 0): Mount[] {
   });
 }
 
-function mountsOf(sandbox: Sandbox, repository: string, env: NodeJS.ProcessEnv, scratch: string): Mount[] {
+function mountsOf(sandbox: Sandbox, env: NodeJS.ProcessEnv, scratch: string): Mount[] {
   const real = (paths: readonly string[]): string[] => paths.flatMap((path) => realPathOf(path) ?? []);
-  const named = [...toolchainsOf(resolve(sandbox.project), env), ...(sandbox.readable ?? []).map((path) => resolve(path))];
+  const projects = [sandbox.project, ...(sandbox.otherProjects ?? [])].map((path) => resolve(path));
+  const repositories = outermost(real(projects).map(repositoryOf));
+  const isInRepository = (path: string): boolean => repositories.some((repository) => isWithin(path, repository));
+  const named = [
+    ...new Set(projects.flatMap((project) => toolchainsOf(project, env))),
+    ...(sandbox.readable ?? []).map((path) => resolve(path)),
+  ];
   const own = (sandbox.writable ?? []).map((path) => resolve(path));
   const system = outermost(real(systemFolders));
-  const readable = outermost(real(named)).filter((path) => ![repository, ...system].some((folder) => isWithin(path, folder)));
-  const wide = readable.find(isTooWide);
-  if (wide !== undefined)
-    throw new Error(`an isolated run cannot be given all of ${wide}; name the folders in it that the app needs`);
+  const readable = outermost(real(named)).filter(
+    (path) => ![...repositories, ...system].some((folder) => isWithin(path, folder)),
+  );
   const temporary = [homedir(), tmpdir(), env["HOME"], env["TMPDIR"]].flatMap((path) =>
     path?.startsWith("/") ? resolve(path) : [],
   );
-  const empty = [...new Set([...scratchFolders, ...real(temporary)])].filter(
-    (path) => path !== "/" && !isWithin(path, repository),
-  );
-  const overlay = overlayOf(repository, sandbox.project);
-  const project = overlay ? [overlay] : copyOf(repository, join(scratch, "project"), scratch, sandbox.copiesPackages === true);
-  const copies = overlay ? [] : [repository];
+  const empty = [...new Set([...scratchFolders, ...real(temporary)])].filter((path) => path !== "/" && !isInRepository(path));
+  const copies: string[] = [];
+  const project = repositories.flatMap((repository) => {
+    const overlay = overlayOf(repository, real(projects).find((one) => isWithin(one, repository))!);
+    if (overlay !== undefined) return [overlay];
+    copies.push(repository);
+    return copyOf(repository, join(scratch, `project-${copies.length}`), scratch, sandbox.copiesPackages === true);
+  });
   // The innermost mount decides whether a socket is the machine's own, and so can be reached.
   const shown = [...system, ...readable, ...project.map(({ path }) => path).filter((path) => !copies.includes(path))];
   const isShown = (path: string): boolean => {
     const nearest = ancestorsOf(path).find((one) => [shown, empty, copies, real(own)].some((list) => list.includes(one)));
     return nearest !== undefined && shown.includes(nearest);
   };
-  const sockets = socketsIn([repository], readable).filter(isShown);
-  const ways = [...systemFolders, ...named, ...own, ...temporary, resolve(sandbox.project)].flatMap((path) => linksTo(path));
-  const isMissing = ({ path }: Mount): boolean => !isShown(path) && !isWithin(path, repository) && !(path in links);
+  const sockets = socketsIn(repositories, readable).filter(isShown);
+  const ways = [...systemFolders, ...named, ...own, ...temporary, ...projects].flatMap((path) => linksTo(path));
+  const isMissing = ({ path }: Mount): boolean => !isShown(path) && !isInRepository(path) && !(path in links);
   return [
     ...empty.map((path) => writable(path, mkdtempSync(join(scratch, "empty-")))),
     ...[...system, ...readable].map((path) => readOnly(path)),
@@ -148,32 +146,27 @@ function mountsOf(sandbox: Sandbox, repository: string, env: NodeJS.ProcessEnv, 
 }
 
 /**
- * Starts `node ...args` in a new sandbox. When that process exits, all others in the sandbox are killed, and then the returned one exits
- * with its code. It leads a process group that Ctrl-C does not reach; a SIGTERM to the group ends the sandbox. If bubblewrap fails, it prints
- * why, and nothing is started.
- * @throws if the project cannot be isolated
+ * Prepares a sandbox, and returns the command line that runs `program` in it and removes it afterwards. Only `launch` may call it.
+ * `cwd`: default is the working directory, or the project if that is not within the repository.
+ * @throws if the project cannot be copied or searched
  */
-export function startIsolated(sandbox: Sandbox, { args, stdio, cwd, env = process.env }: IsolatedLaunch): ChildProcess {
+export function sandboxCommand(
+  sandbox: Sandbox,
+  program: readonly string[],
+  cwd: string | undefined,
+  env: NodeJS.ProcessEnv,
+): string[] {
   const project = realpathSync(sandbox.project);
-  if (isTooWide(project))
-    throw new Error(`an isolated run needs a project in a folder of its own, found ${project}; move the project into one`);
-  const repository = repositoryOf(project);
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-sandbox-")));
   try {
     const options = [
       ...namespaceOptions(),
-      ...mountsOf(sandbox, repository, env, scratch).flatMap((mount) => mount.options),
+      ...mountsOf(sandbox, env, scratch).flatMap((mount) => mount.options),
       // The kernel lets root change its settings in /proc/sys, whatever its id is inside.
       ...["--proc", "/proc", "--remount-ro", "/proc", "--remount-ro", "/"],
-      ...["--chdir", cwd ?? (isWithin(process.cwd(), repository) ? process.cwd() : project)],
+      ...["--chdir", cwd ?? (isWithin(process.cwd(), repositoryOf(project)) ? process.cwd() : project)],
     ];
-    const command = ["bwrap", ...options, "--", process.execPath, ...args];
-    return spawn("/bin/sh", ["-c", cleaner, "sh", scratch, sandbox.orphaned ?? "", ...command], {
-      cwd: "/",
-      env: { ...env, [isolatedVariable]: "1" },
-      stdio: [...stdio],
-      detached: true,
-    });
+    return ["/bin/sh", "-c", cleaner, "sh", scratch, sandbox.orphaned ?? "", "bwrap", ...options, "--", ...program];
   } catch (error) {
     rmSync(scratch, { recursive: true, force: true });
     throw error;

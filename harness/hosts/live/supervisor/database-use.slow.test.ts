@@ -61,7 +61,7 @@ describe.skipIf(bin === undefined)("a live run without isolation", () => {
     write(
       "notes.app.ts",
       'import { defineApp, postgres } from "seedquake/app";',
-      `export default defineApp({ ${more} roles: {`,
+      `export default defineApp({ isolation: false, ${more} roles: {`,
       `  api: { ports: { http: 8000 }, env: (node) => ({ PSQL: "${psql}", ${env} }),`,
       `    command: (node) => ["${process.execPath}", "${import.meta.dirname}/../testing/notes.cjs", node.port()] },`,
       `  db: postgres({ sql: ["./schema.sql"], ${db} }),`,

@@ -64,7 +64,7 @@ export class DatabaseUse {
   constructor(
     { roles }: App,
     { servers, clients, env, old }: RunSpec,
-    { kept, bundle, from, isolation }: AppFiles,
+    { kept, bundle, from, isIsolated }: AppFiles,
     site: GuardSite,
   ) {
     this.site = site;
@@ -80,7 +80,7 @@ export class DatabaseUse {
     this.main = main.length > 0 ? main : all;
     this.others = new Set([...all, ...clients]);
     const hasSetupCommand = (role: object): boolean => "options" in role && "command" in Object(Object(role.options).setup);
-    this.isIsolated = isolation !== undefined;
+    this.isIsolated = isIsolated;
     this.hasCommandRole = all.length > 0 && Object.values(roles).some(runsNatively);
     this.guardsWrites = this.hasCommandRole && !this.isIsolated;
     this.scans = !this.isIsolated && (this.hasCommandRole || Object.values(roles).some(hasSetupCommand));

@@ -29,15 +29,16 @@ async function importApp(bundle: string, query = ""): Promise<App> {
 function programLaunch({ system, env }: Pick<RunSpec, "system" | "env">, cwd: string): Launch {
   const {
     command: [name, ...args],
-    hasOwnHome,
+    from,
     files,
   } = system as ProgramCommand;
   // A file that the node has changed stays as it is.
   for (const path of files?.paths ?? []) cpSync(join(files!.from, path), join(cwd, path), { force: false, dereference: true });
-  const folders = { PWD: cwd, ...(hasOwnHome && { HOME: cwd, TMPDIR: cwd }) };
-  const NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))}`;
-  const command = [findProgram("this scenario", name!, process.cwd()), ...args];
-  return { command, cwd, env: { ...process.env, ...folders, ...env, NODE_OPTIONS }, messageChannel: "stdio" };
+  // Nothing but PATH comes from our own environment, where real credentials may be.
+  const plain = { PATH: process.env["PATH"], PWD: cwd, HOME: cwd, TMPDIR: cwd };
+  const NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))} ${env["NODE_OPTIONS"] ?? ""}`;
+  const command = [findProgram("this scenario", name!, from), ...args];
+  return { command, cwd, env: { ...plain, ...env, NODE_OPTIONS }, messageChannel: "stdio" };
 }
 
 /** Imports the old version of the app's file, with that version's environment variables. */

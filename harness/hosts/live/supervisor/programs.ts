@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { needsProgram } from "../../common/missing-programs.ts";
 import { isExecutableFile } from "../../common/paths.ts";
-import { isolatedVariable } from "../isolation/availability.ts";
+import { isInSandbox } from "../isolation/availability.ts";
 
 /** Debian keeps servers out of a user's PATH. */
 function folders(): string[] {
@@ -21,7 +21,7 @@ export function findProgram(whose: string, name: string, from: string): string {
 
 /** @throws an error that says how to get the program */
 export function missingProgram(whose: string, name: string, from: string, install?: string): never {
-  const mayBeHidden = name.includes("/") && process.env[isolatedVariable] !== undefined;
+  const mayBeHidden = name.includes("/") && isInSandbox();
   const hint = mayBeHidden ? ". If it lies outside the repository, list its folder as in `isolation: { readable: [...] }`" : "";
   throw new Error(`${whose} ${needsProgram(name, from, install)}${hint}`);
 }

@@ -14,7 +14,7 @@ export interface RoleShape {
   readonly hasSetup: boolean;
 }
 
-export interface LiveRelease extends Pick<AppFiles, "from" | "isolation"> {
+export interface LiveRelease extends Pick<AppFiles, "from"> {
   readonly name: string;
   readonly shapes: Readonly<Record<string, RoleShape>>;
 }
@@ -42,11 +42,6 @@ export function liveMigrationOf(role: string, old: LiveRelease, current: LiveRel
 export function compareLive(old: LiveRelease, current: LiveRelease, workload: string): VersionComparison | string {
   if (workload === "api")
     return "the workload api tests upgrades only in the simulation; write `operate` and choose another workload";
-  if (
-    (old.isolation ?? current.isolation) &&
-    (old.from !== current.from || JSON.stringify(old.isolation) !== JSON.stringify(current.isolation))
-  )
-    return "with isolation, both app files must be in one folder and have the same `isolation`; write old: { env: ... } or old: { app: ... }";
   const roles = Object.entries(current.shapes);
   for (const [role, shape] of roles) {
     const before = old.shapes[role]!;

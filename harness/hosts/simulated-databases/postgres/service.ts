@@ -39,8 +39,6 @@ const otherLibraries = ["plpgsql", "dict_snowball"];
 const portOf = (settings: Built["settings"]): number => Number(settings["port"] ?? 5432);
 
 export const postgresService: Service<PostgresOptions, Built> = {
-  fields: ["sql", "setup", "extensions", "settings", "replicas"],
-
   async build(options, site) {
     const refuse = (sentence: string): never => {
       throw new BundleError(`${site.app}: ${sentence}`);

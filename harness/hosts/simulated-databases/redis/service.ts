@@ -9,8 +9,6 @@ import { startRedis } from "./hosted.ts";
 import { RedisReplica } from "./replica.ts";
 
 export const redisService: Service<RedisOptions, RedisOptions> = {
-  fields: ["appendfsync", "replicas"],
-
   async build(options, { app, role }) {
     const { appendfsync, replicas = 0 } = options;
     const refuse = (field: keyof RedisOptions, expected: string): never => {

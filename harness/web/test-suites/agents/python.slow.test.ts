@@ -49,7 +49,7 @@ describe.skipIf(lacks("python3") || lacks("postgres"))("the Python agent", () =>
       {
         command: [join(folder, "venv/bin/python"), ...args.split(" ")],
         folder: join(folder, project),
-        isIsolated: false,
+        consent: "option" as const,
         hosts: [],
         variables: { INDEX_PORT: String(indexPort()) },
         settings: {},

@@ -22,7 +22,7 @@ async function race(side: "wrong" | "right", tests?: readonly string[], saved: r
     {
       command: ["node", "--test", "test/paths/paths.spec.js"],
       folder,
-      isIsolated: false,
+      consent: "option" as const,
       hosts: [],
       variables: { SIDE: side, ...(tests && { TESTS: tests.join() }) },
       settings: {},
@@ -88,7 +88,16 @@ describe.skipIf(lacks("postgres"))("the search of a test suite", () => {
 describe.skipIf(lacks("postgres"))("a parcel that is shipped twice", () => {
   function ship(more: Partial<SuiteOptions>, listener: Partial<SuiteListener> = {}): Promise<SuiteResult> {
     const command = ["node", "--test", "test/paths/parcels.spec.js"];
-    const options = { command, folder, isIsolated: false, hosts: [], variables: {}, settings: {}, saved: [], isReplay: false };
+    const options = {
+      command,
+      folder,
+      consent: "option" as const,
+      hosts: [],
+      variables: {},
+      settings: {},
+      saved: [],
+      isReplay: false,
+    };
     return raceTests({ ...options, ...more }, { output() {}, progress() {}, finding() {}, ...listener });
   }
 
@@ -108,7 +117,7 @@ describe.skipIf(lacks("postgres"))("a parcel that is shipped twice", () => {
       if (variables.HANGS) vi.advanceTimersByTime(3_600_000);
       variables.HANGS = "1";
     };
-    const result = await ship({ isIsolated: true, timeMs: 3_600_000, variables }, { finding });
+    const result = await ship({ consent: undefined, timeMs: 3_600_000, variables }, { finding });
     expect(result.findings).toMatchObject([{ severity: "wrong-data" }]);
     expect(result.coverage.operations.map(({ status }) => status)).toEqual(["exercised", "exercised"]);
     expect(result.problem?.sentence).toContain("--time ended the run after the first attempts of every route");

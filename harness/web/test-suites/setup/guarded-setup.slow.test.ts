@@ -69,7 +69,7 @@ describe("a set-up command without isolation", () => {
     )) as typeof import("../race-tests.ts");
     const options = { hosts: [], variables: { OURS: "{redis.port}" }, settings: {}, saved: [], isReplay: false };
     const { problem } = await raceTests(
-      { ...options, setup, command: ["touch", "went-on"], folder, isIsolated: false },
+      { ...options, setup, command: ["touch", "went-on"], folder, consent: "option" as const },
       { output() {}, progress() {}, finding() {} },
     );
     return problem?.kind === "set-up" ? problem.sentence : undefined;

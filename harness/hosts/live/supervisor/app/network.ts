@@ -57,7 +57,7 @@ export class AppNetwork {
       names: Object.fromEntries([...firsts, ...servers.map(({ id }) => [id, id] as const)]),
       hosts: firsts.flatMap(([role, id]) => hostsOf(roles[role]!).map((host) => [host, id] as const)),
     };
-    if (this.run.files.isolation !== undefined) this.isolated = new IsolatedNetwork(own, serviceNodesOf(this.run.app, servers));
+    if (this.run.files.isIsolated) this.isolated = new IsolatedNetwork(own, serviceNodesOf(this.run.app, servers));
     await this.isolated?.start();
     const count = servers.reduce((sum, { role }) => sum + needs(roles[role]!), 0);
     this.ports = await claimPorts(count, this.isolated?.reservedPorts);

@@ -27,7 +27,7 @@ async function race(command: string, options: Partial<SuiteOptions> = {}): Promi
     {
       command: command.split(" "),
       folder,
-      isIsolated: false,
+      consent: "option" as const,
       hosts: [],
       variables: {},
       settings: { allow: ["server-errors", "extra-rows", "status-differences"] },
@@ -72,7 +72,7 @@ const withPg = readThenUpdate("select balance", "update accounts");
 
 describe.skipIf(lacks("postgres"))("requests", () => {
   it.skipIf(lacksIsolation())("finds only the races of a shop with jest and Express 5", async () => {
-    const run = await race("npm test -- test/shop", { isIsolated: true });
+    const run = await race("npm test -- test/shop", { consent: undefined });
     const found = run.findings.map(({ severity, race }) => [severity, race.route, race.partner?.route ?? race.variation]);
     expect(found.sort(), run.output).toEqual([
       ["extra-rows", "POST /accounts/{id}/verify", "copy"],
@@ -150,7 +150,7 @@ describe.skipIf(lacks("postgres"))("requests", () => {
 
   it.skipIf(lacksIsolation())("switches off turbo's cache and its filter of variables, but only with isolation", async () => {
     const command = "node -p [process.env.TURBO_ENV_MODE,process.env.TURBO_FORCE].join()";
-    expect([(await race(command, { isIsolated: true })).output, (await race(command)).output]).toEqual(["loose,true\n", ",\n"]);
+    expect([(await race(command, { consent: undefined })).output, (await race(command)).output]).toEqual(["loose,true\n", ",\n"]);
   });
 
   it("names the tests of Jasmine, and replays only the file of a race", async () => {
@@ -216,7 +216,7 @@ describe.skipIf(lacks("postgres") || lacksIsolation())("tests inside a transacti
   const command = "node --test test/transaction/bank.spec.js";
 
   it("are raced in the app's own process, with the tests' variables, real transactions and without its poller", async () => {
-    const run = await race(`env SECRET=1 ${command}`, { isIsolated: true, start: '[ "$SECRET" ] && node src/bank.js' });
+    const run = await race(`env SECRET=1 ${command}`, { consent: undefined, start: '[ "$SECRET" ] && node src/bank.js' });
     expectPassingTests(run, 2);
     expect(
       run.coverage.operations.map(({ status }) => status),
@@ -230,7 +230,7 @@ describe.skipIf(lacks("postgres") || lacksIsolation())("tests inside a transacti
   });
 
   it("are inconclusive if that process does not start", async () => {
-    const run = await race(command, { isIsolated: true, start: "echo no settings; exit 3" });
+    const run = await race(command, { consent: undefined, start: "echo no settings; exit 3" });
     expectPassingTests(run, 2);
     expect(run.problem?.sentence).toMatch(/exited with code 3; its last output was: no settings; give --start/);
   });
@@ -239,7 +239,10 @@ describe.skipIf(lacks("postgres") || lacksIsolation())("tests inside a transacti
 describe.skipIf(lacksIsolation())("other databases", () => {
   for (const [kind, program] of Object.entries({ mysql: "mariadbd", mongodb: "mongod", redis: "redis-server" }))
     it.skipIf(lacks(program))(`finds a lost update in ${kind}, and none in an atomic one`, async () => {
-      const run = await race("node --test test/databases/databases.spec.js", { isIsolated: true, variables: { DATABASE: kind } });
+      const run = await race("node --test test/databases/databases.spec.js", {
+        consent: undefined,
+        variables: { DATABASE: kind },
+      });
       expectPassingTests(run, 1);
       expect(run.coverage.operations.map(({ status }) => status)).toEqual(["exercised", "exercised"]);
       expect(run.findings.map(({ race }) => race.route)).toEqual(["POST /wrong"]);
