@@ -177,6 +177,8 @@ describe("a role with a command", () => {
     const { child, ended } = start(
       "run",
       commanding(signals[0], words.replace("process.execPath", JSON.stringify(process.execPath))),
+      // The server notes its processes in a file of the project.
+      "--no-isolation",
     );
     const patiently = { timeout: 90_000, interval: 100 };
     const pids = await vi.waitFor(() => JSON.parse(readFileSync(noted, "utf8")) as number[], patiently);

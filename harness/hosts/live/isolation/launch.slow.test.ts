@@ -1,7 +1,5 @@
 /** Through the command line and the library: real processes run in the sandbox, or with the user's consent, or not at all. */
 
-// @module-tag gate
-
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,6 +7,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { command, environment } from "../../../dev/testing/command.ts";
+import { orElse } from "../../../text/or-else.ts";
 import { lacksIsolation } from "../databases/testing/servers.ts";
 import { project } from "../testing/project.ts";
 
@@ -155,7 +154,7 @@ describe.skipIf(process.platform !== "linux")("where no sandbox works", () => {
 });
 
 describe.skipIf(lacksIsolation())("where a sandbox works", () => {
-  it.each(kinds)("%s cannot change a file of the project", async (kind, args) => {
+  it.each(kinds)("%s cannot change a file of the project", { tags: "gate" }, async (kind, args) => {
     const { status, said } = await startWith({ SEEDQUAKE_ISOLATED: "1" }, "run", ...args, "--workers", "1").ended;
     expect([status, read("mine.txt"), leftOver()], said).toEqual([kind.includes("Maelstrom") ? 1 : 0, "mine", []]);
   });
@@ -178,6 +177,18 @@ describe.skipIf(lacksIsolation())("where a sandbox works", () => {
         .sort(),
     ).toEqual(["HOME", "NODE_OPTIONS", "PATH", "PWD", "SEEDQUAKE_RUN", "TMPDIR"]);
     expect(await run(file)).toEqual({ status: 2, said: expect.stringContaining("REGION}, which is not set") });
+  });
+
+  it("leaves no process and no folder behind after SIGKILL", async () => {
+    const mark = `mark-${process.pid}`;
+    const file = app("killed", commandRole.replace("node.port()", `node.port(), "${mark}"`));
+    const isServer = (pid: string): boolean => orElse(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"), "").includes(mark);
+    const patiently = { timeout: 90_000, interval: 50 };
+    const { child, ended } = start("run", file, "--runs", "1000", "--workers", "1");
+    await expect.poll(() => readdirSync("/proc").some(isServer), patiently).toBe(true);
+    child.kill("SIGKILL");
+    await ended;
+    await expect.poll(() => [readdirSync("/proc").filter(isServer), leftOver()], patiently).toEqual([[], []]);
   });
 
   it("refuses a project that is the home folder", async () => {
