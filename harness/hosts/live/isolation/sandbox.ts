@@ -128,7 +128,9 @@ function mountsOf(sandbox: Sandbox, env: NodeJS.ProcessEnv, scratch: string): Mo
     const nearest = ancestorsOf(path).find((one) => [shown, empty, copies, real(own)].some((list) => list.includes(one)));
     return nearest !== undefined && shown.includes(nearest);
   };
-  const sockets = socketsIn(repositories, readable).filter(isShown);
+  // An overlay does not connect to the sockets and pipes below it, so one search is enough there.
+  const overlaid = repositories.filter((repository) => !copies.includes(repository));
+  const sockets = socketsIn(copies, [...overlaid, ...readable]).filter(isShown);
   const ways = [...systemFolders, ...named, ...own, ...temporary, ...projects].flatMap((path) => linksTo(path));
   const isMissing = ({ path }: Mount): boolean => !isShown(path) && !isInRepository(path) && !(path in links);
   return [

@@ -118,6 +118,9 @@ export function find(folders: readonly string[], expression: readonly string[]):
 /** By folder. Searching a toolchain can take a second, and a search for races starts many sandboxes. */
 const searched = new Map<string, readonly string[]>();
 const specialFiles = ["(", "-type", "s", "-o", "-type", "p", ")", "-print0"];
+/** These hold only unpacked downloads, in which no server listens, and have most of the files of a toolchain. */
+const downloads = ["*/pkg/mod", "*/.cargo/registry", "*/.rustup/toolchains", "*/.m2/repository"];
+const withoutDownloads = downloads.flatMap((path) => ["-path", path, "-prune", "-o"]);
 
 /**
  * The sockets and named pipes in these folders, which a read-only mount does not protect. The kernel lists the sockets of this network
@@ -126,7 +129,8 @@ const specialFiles = ["(", "-type", "s", "-o", "-type", "p", ")", "-print0"];
  */
 export function socketsIn(changing: readonly string[], stable: readonly string[]): string[] {
   const listed = [...readFileSync("/proc/net/unix", "utf8").matchAll(/^(?:\S+ +){7}(\/.*)$/gm)].map((match) => match[1]!);
-  for (const folder of [...stable, "/etc", "/opt"]) if (!searched.has(folder)) searched.set(folder, find([folder], specialFiles));
+  for (const folder of [...stable, "/etc", "/opt"])
+    if (!searched.has(folder)) searched.set(folder, find([folder], [...withoutDownloads, ...specialFiles]));
   const all = [...new Set(listed), ...find(changing, specialFiles), ...[...searched.values()].flat()];
   const folders = [...changing, ...stable, ...systemFolders];
   return [...new Set(all.flatMap((path) => realPathOf(path) ?? []))].filter((path) => {
