@@ -8,7 +8,6 @@ const launcher = "hosts/live/isolation/launch.ts";
 
 /** The files that start programs of seedquake's own choice, or the simulator's stubs. */
 const tools: Readonly<Record<string, string>> = {
-  "cli/commands/open.ts": "the browser",
   "cli/init/clean-up.ts": "our own script that removes temporary files",
   "cli/init/executables/builds.ts": "cargo metadata",
   "cli/init/survey/codebase.ts": "git",
