@@ -111,6 +111,7 @@ export class Cluster extends FaultableCluster {
   /** The run is over: ctx may not be used any more. */
   close(): void {
     this.parts.handler.close();
+    this.loop.close();
   }
 
   /**

@@ -377,6 +377,8 @@ export class FaultableCluster implements FaultTarget {
   }
 
   later(afterUs: number, action: () => void): void {
+    if (Number.isNaN(Number(afterUs)))
+      throw new RangeError(`a fault called later(${afterUs}); expected a number of microseconds`);
     this.loop.call(this.loop.nowUs + afterUs, () => {
       if (!this.healed) action();
     });

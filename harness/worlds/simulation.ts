@@ -5,6 +5,7 @@
 
 import type { Recording, Settled } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
+import { lastFailedAssertion } from "../sim/core/assert.ts";
 import { Cluster, setGuards } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import type { GroupHealth } from "../sim/servers/health.ts";
@@ -107,6 +108,15 @@ export class Simulation {
 
   /** Calls `phases` with the real clock and randomness hidden, and closes the cluster afterwards. A halted run is recorded as it stands. */
   perform(phases: () => Recording): Recording {
+    const earlierFailure = lastFailedAssertion();
+    const recording = this.performGuarded(phases);
+    const failure = lastFailedAssertion();
+    // A hosted program may have caught the error, or crashed because of it. Neither may become a verdict.
+    if (failure !== earlierFailure && this.cluster.stop?.check !== "cannot-host") throw failure;
+    return recording;
+  }
+
+  private performGuarded(phases: () => Recording): Recording {
     const { cluster } = this;
     const { protocol } = this.setup;
     const release = protocol.surround?.() ?? setGuards();

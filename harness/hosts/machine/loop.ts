@@ -1,5 +1,9 @@
-/** The event loop of a hosted process. Tasks run in order of due time, then in the order of scheduling. */
+/**
+ * The event loop of a hosted process. Tasks run in order of due time, then in the order of scheduling. A pause or a slow node makes tasks late,
+ * but no fault loses one or changes their order. Callers turn a program's invalid delay into a number, as the real platform does.
+ */
 
+import { assertInvariant } from "../../sim/core/assert.ts";
 import type { Segment } from "./network/segment.ts";
 
 /** The number of the running handler's record in the trace; 0 without a trace. */
@@ -108,6 +112,8 @@ export class EventLoop {
   }
 
   private push(task: Task): void {
+    // NaN compares with nothing, so it would silently break the order of the heap.
+    assertInvariant(!Number.isNaN(task.dueMs), "a task has a time");
     const { heap } = this;
     let at = heap.length;
     heap.push(task);

@@ -1,4 +1,10 @@
-/** Virtual time: takes events from the queue in order, and hands each to the part that scheduled it. */
+/**
+ * Virtual time: takes events from the queue in order, and hands each to the part that scheduled it.
+ *
+ * No fault acts on the loop itself. Time is a whole number of microseconds and never goes back, events of the same time are handled in the
+ * order of their sequence numbers, and no event is handled after the run has been closed. The times of `call` and `runUntil` may come from a
+ * user's fault or plan, so those two round up. Everything else is asserted.
+ */
 
 import type { Budgets, Stop } from "../model/budgets.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
@@ -17,6 +23,7 @@ export class EventLoop {
   readonly budgets: Budgets;
   readonly queue = new EventQueue<ScheduledEvent>();
   private order = 0;
+  private isClosed = false;
   /** Counts the calls of `dropCalls`. An action has it in the place of a hash. */
   private callGeneration = 0;
   private readonly handlers: ((event: ScheduledEvent) => void)[] = [];
@@ -44,15 +51,18 @@ export class EventLoop {
     return this.order++;
   }
 
-  push(timeUs: number, event: ScheduledEvent): void {
+  /** `order`: a sequence number from `nextOrder`, for an event that keeps an earlier place among the events of its time. */
+  push(timeUs: number, event: ScheduledEvent, order = this.order++): void {
     // A time that is not a number would block all later events, and the run would pass without them.
     assertInvariant(timeUs >= this.nowUs, "an event is scheduled for the present or the future");
-    this.queue.push(timeUs, this.order++, event);
+    assertInvariant(timeUs === Math.floor(timeUs), "an event is scheduled for a whole microsecond");
+    assertInvariant(order < this.order, "the sequence number of an event was handed out by the loop");
+    this.queue.push(timeUs, order, event);
   }
 
   /** Schedules an action as an event of its own. */
   call(atUs: number, action: () => void): void {
-    this.push(Math.max(atUs, this.nowUs), {
+    this.push(Math.max(Math.ceil(atUs), this.nowUs), {
       kind: eventKind.call,
       node: undefined,
       from: undefined,
@@ -69,19 +79,28 @@ export class EventLoop {
   }
 
   /** Handles all events up to and including a moment, and moves time there. Ends early when the run is over. */
-  runUntil(untilUs: number): void {
+  runUntil(momentUs: number): void {
+    assertInvariant(!this.isClosed, "no event is handled after the end of a run");
+    const untilUs = Math.ceil(momentUs);
     const { queue, handlers, beforeAdvance } = this;
     while (this.stop === undefined && !this.finished && queue.firstTime <= untilUs) {
       if (beforeAdvance !== undefined && queue.firstTime > this.nowUs) {
         beforeAdvance(queue.firstTime);
         if (this.stop !== undefined) return;
       }
-      this.nowUs = queue.firstTime;
+      const dueUs = queue.firstTime;
+      assertInvariant(dueUs >= this.nowUs, "virtual time never goes back");
+      this.nowUs = dueUs;
       const event = queue.pop();
       handlers[event.kind]!(event);
     }
     if (this.stop !== undefined || this.finished || this.nowUs >= untilUs) return;
     beforeAdvance?.(untilUs);
     if (this.stop === undefined) this.nowUs = untilUs;
+  }
+
+  /** The run is over. */
+  close(): void {
+    this.isClosed = true;
   }
 }

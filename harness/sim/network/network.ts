@@ -1,5 +1,12 @@
-/** The links between nodes: generates the delay and loss of each message, and keeps what faults have changed about a link. */
+/**
+ * The links between nodes: generates the delay and loss of each message, and keeps what faults have changed about a link.
+ *
+ * The fault model: each direction of a link is separate. A message may be delayed, lost or duplicated, so messages may overtake each other. A
+ * fault may also cut a link, hold its messages or limit its rate. A node's message to itself is only delayed. A link never changes or invents a
+ * message, which only the faults in byzantine-faults.ts do. streams.ts builds ordered connections on top of the links.
+ */
 
+import { assertInvariant } from "../core/assert.ts";
 import { finish, hashText, mix } from "../core/chance.ts";
 import type { FaultId, Latency, LinkChange, NetworkConditions } from "../model/fault-target.ts";
 import { applyBias } from "./bias.ts";
@@ -125,6 +132,8 @@ export class Network<M> {
     const { fate } = this;
     const ms = Math.floor(nowUs / 1000);
     if (this.lastMs[link] !== ms) {
+      // An unknown link has no entry, so it fails this comparison too.
+      assertInvariant(ms > this.lastMs[link]!, "messages enter an existing link in the order of time");
       this.lastMs[link] = ms;
       this.counts[link] = 0;
     }
@@ -140,7 +149,12 @@ export class Network<M> {
       else if (doubles && this.duplicateBelow > 0 && finish(mix(key, 3)) < this.duplicateBelow) {
         fate.secondUs = delayUs(latency, finish(mix(key, 4)));
       }
-      if ((this.flags[link]! & worse) !== 0) this.applyFaults(link, key, doubles, nowUs, message);
+      if ((this.flags[link]! & worse) !== 0) {
+        this.applyFaults(link, key, doubles, nowUs, message);
+        // A user's fault may add a fraction of a microsecond.
+        fate.delayUs = Math.ceil(fate.delayUs);
+        fate.secondUs = Math.ceil(fate.secondUs);
+      }
     }
     return fate;
   }

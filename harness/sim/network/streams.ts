@@ -7,6 +7,7 @@
  * finds out when a cut link is repaired.
  */
 
+import { assertInvariant } from "../core/assert.ts";
 import { below } from "../core/chance.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
 import type { FaultId, Heard } from "../model/fault-target.ts";
@@ -68,7 +69,9 @@ export class Streams {
   }
 
   send(outgoing: Outgoing): void {
-    this.delivery.send(this.pairOf(outgoing.from, outgoing.to)!, outgoing);
+    const pair = this.pairOf(outgoing.from, outgoing.to);
+    assertInvariant(pair !== undefined, "a stream connects two different servers");
+    this.delivery.send(pair, outgoing);
   }
 
   /** A segment's event came out of the queue. */
@@ -226,6 +229,7 @@ export class Streams {
   }
 
   private close(connection: Connection, by: readonly FaultId[]): void {
+    assertInvariant(connection.alive, "a connection is closed only once");
     connection.alive = false;
     connection.killedBy = by;
     for (const lane of connection.lanes) for (const { message } of lane.splice(0)) this.host.lost(message);

@@ -1,8 +1,15 @@
-/** A node's disk: what the node reads, what is durable, and what survives of the rest after a crash. */
+/**
+ * A node's disk: what the node reads, what is durable, and what survives of the rest after a crash.
+ *
+ * The fault model: a write is durable once a sync has covered it. A crash keeps or loses each unsynced write, and may tear the last append to
+ * a log. Only the faults in disk-faults.ts harm synced data: a sync that lies, bit rot, a wipe, and the return to an older copy. The file system
+ * of a machine decides the fate of its own unsynced writes; see hosts/machine/disk/.
+ */
 
 import type { Torn } from "../../protocol.ts";
 import { TORN } from "../../protocol.ts";
 import { type Cover, type DiskWrite, isJournaled, isOrdered, namesOf, withPredecessors } from "../contract/write-order.ts";
+import { assertInvariant } from "../core/assert.ts";
 import { finish, hashText, mix } from "../core/chance.ts";
 import type { DiskFault, FaultId } from "../model/fault-target.ts";
 import type { DiskContents, DiskCrash, MachineNode } from "../servers/machine.ts";
@@ -99,6 +106,7 @@ export class SimDisk {
   private readonly feigned = new Set<DiskWrite>();
   readonly liars = new Map<FaultId, boolean>();
   private damaged = false;
+  private isReleased = false;
   /** The writes that were unsynced when the system became ready. */
   private fromStartUp: ReadonlySet<DiskWrite> | undefined;
   /** A crash has lost data while one of them was still unsynced. */
@@ -157,11 +165,14 @@ export class SimDisk {
 
   /** Makes a recorded write visible to the node. */
   applyToView(write: DiskWrite): void {
+    const isValid = write.kind !== "truncate" || (Number.isInteger(write.length) && write.length >= 0);
+    assertInvariant(isValid, "a log is truncated to a whole number of entries");
     apply(this.view, write);
   }
 
   /** The write is applied. */
   addPending(write: DiskWrite): void {
+    assertInvariant(!this.isReleased, "nothing is written to a disk after its run");
     this.recent.push(write);
     if (isOrdered(write)) this.ordered.add(write);
   }
@@ -191,6 +202,7 @@ export class SimDisk {
    * decides instead.
    */
   sync(nowUs = 0, name?: string, later = 0, cover?: Cover): void {
+    assertInvariant(later >= 0 && this.sortedCount >= 0, "the counts of unsynced writes are not negative");
     if (this.unsynced === 0) return;
     if (name !== undefined) {
       const covered = this.covered(name, later, cover);
@@ -422,6 +434,7 @@ export class SimDisk {
     }
     this.pending.length = 0;
     this.past = undefined;
+    this.isReleased = true;
   }
 
   wipe(): void {
@@ -447,7 +460,9 @@ export class SimDisk {
 
   /** Sets the disk back to what was durable at this time. The node must be down. */
   rollBack(toUs: number): void {
-    const { start, since } = this.past!;
+    assertInvariant(this.past !== undefined, "a disk that is set back has remembered its past");
+    assertInvariant(this.unsynced === 0, "a disk is set back only after a crash has decided its unsynced writes");
+    const { start, since } = this.past;
     const kept = since.filter(({ atUs }) => atUs <= toUs);
     this.durable = copyContents(start);
     for (const { write } of kept) apply(this.durable, write);

@@ -5,6 +5,7 @@ import type { NodeResponse } from "../contract/client-context.ts";
 import { type Effects, effectKind, logKind, type SkippedEffect, type TraceNote } from "../contract/effects.ts";
 import type { ContractViolation } from "../contract/violation.ts";
 import type { Cover } from "../contract/write-order.ts";
+import { assertInvariant } from "../core/assert.ts";
 import { type CurrentRoots, hashText, mix, randomForFault } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
@@ -208,7 +209,7 @@ export class EffectRunner {
   postpone(node: SimNode, effects: Effects, cause: number, delayUs: number): void {
     const { loop, handler } = this.deps;
     const { kind, subject } = handler;
-    const busy: BusyState = { effects, untilUs: loop.nowUs + delayUs, cause, kind, subject };
+    const busy: BusyState = { effects, untilUs: loop.nowUs + Math.ceil(delayUs), cause, kind, subject };
     node.busy = busy;
     loop.push(busy.untilUs, {
       kind: eventKind.resume,
@@ -411,6 +412,7 @@ export class EffectRunner {
 
   private write(node: SimNode, write: DiskWrite, hash: number, cause: number, site: string | undefined): void {
     const { recorder } = this.deps;
+    assertInvariant(node.up, "a node that is down writes nothing");
     if (write.stamp !== undefined) write.stamp.appliedUs = this.deps.loop.nowUs;
     node.disk.addPending(write);
     recorder.addToDigest(digestKind.disk, node.key, hashOfWrite(write, hash));

@@ -8,6 +8,7 @@ import { leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
 import type { Observer } from "../contract/observer.ts";
 import { violationFromResult } from "../contract/violation.ts";
+import { assertInvariant } from "../core/assert.ts";
 import { hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNames, channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
@@ -61,6 +62,10 @@ export class HandlerCalls {
 
   /** Hands an event to the node, which is up, awake and free. */
   handle(node: SimNode, event: ScheduledEvent): void {
+    assertInvariant(
+      node.up && !node.isHalted && node.busy === undefined,
+      "a node handles an event only while it is up, awake and free",
+    );
     if (event.kind === eventKind.deliver) this.receive(node, event);
     else if (event.kind === eventKind.connection) this.handleConnection(node, event);
     else this.handleOrder(node, event);
@@ -278,6 +283,10 @@ export class HandlerCalls {
   }
 
   fireTimer(node: SimNode, timer: Timer): void {
+    assertInvariant(
+      node.up && !node.isHalted && node.busy === undefined,
+      "a timer fires only while its node is up, awake and free",
+    );
     const { recorder, handler, watches } = this.deps;
     if (!watches.none) {
       watches.trigger(node, "before", "timer", timer.name);

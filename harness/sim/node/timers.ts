@@ -91,14 +91,11 @@ export class Timers {
   private enqueue(node: SimNode, timer: Timer): void {
     timer.queuedUs = timer.dueUs;
     timer.queuedOrder = timer.order;
-    this.loop.queue.push(timer.dueUs, timer.order, {
-      kind: eventKind.timer,
-      node,
-      from: undefined,
-      channel: 0,
-      subject: timer,
-      hash: timer.order,
-      cause: 0,
-    });
+    const { dueUs, order } = timer;
+    this.loop.push(
+      dueUs,
+      { kind: eventKind.timer, node, from: undefined, channel: 0, subject: timer, hash: order, cause: 0 },
+      order,
+    );
   }
 }

@@ -1,5 +1,6 @@
 /** The entries of a file's log on the simulated disk. */
 
+import { assertInvariant } from "../../../sim/core/assert.ts";
 import type { Range } from "./extents.ts";
 
 export interface Write {
@@ -34,6 +35,13 @@ export const isWrite = (change: Change): change is Write => "bytes" in change;
 export const endOf = ({ at, bytes, zeroes }: Write): number => at + (zeroes ?? bytes.length);
 export const isAppend = (change: Change): change is Write => isWrite(change) && endOf(change) > change.oldSize;
 
+const isOffset = (value: number): boolean => Number.isInteger(value) && value >= 0;
+
+export function hasValidRange(change: Change): boolean {
+  if (isWrite(change)) return isOffset(change.at);
+  return "size" in change ? isOffset(change.size) : isOffset(change.at) && isOffset(change.length);
+}
+
 const origins = new WeakMap<Change, Change>();
 
 /** The write of which this is a part, or else the change itself. */
@@ -41,6 +49,7 @@ export const originOf = (change: Change): Change => origins.get(change) ?? chang
 
 /** The part of a write between two offsets of the file. */
 export function partOf(write: Write, from: number, to: number): Write {
+  assertInvariant(write.at <= from && from <= to && to <= endOf(write), "a part of a write lies within that write");
   const data = write.zeroes === undefined ? { bytes: write.bytes.slice(from - write.at, to - write.at) } : { zeroes: to - from };
   const part = { ...write, at: from, ...data };
   origins.set(part, write);

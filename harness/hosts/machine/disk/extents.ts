@@ -1,5 +1,7 @@
 /** Disjoint ranges of a file, each with or without bytes. Its cost depends on the number of ranges, and not on their offsets. */
 
+import { assertInvariant } from "../../../sim/core/assert.ts";
+
 /** The size of a page, and of a block of the file system. */
 export const blockBytes = 4_096;
 export const blockStart = (at: number): number => Math.floor(at / blockBytes) * blockBytes;
@@ -42,6 +44,7 @@ export class Extents {
   set(range: Range, bytes?: string | Buffer): void {
     const [from, to] = range;
     if (from >= to) return;
+    assertInvariant(bytes === undefined || bytes.length === to - from, "the bytes of an extent fill its range");
     const i = this.clear(range);
     this.list.splice(i, 0, { from, to, bytes });
     this.joinWithPrevious(i + 1);

@@ -1,5 +1,6 @@
 /** A file or a directory that a process has opened on a simulated disk, with its position. */
 
+import { assertInvariant } from "../../../sim/core/assert.ts";
 import type { Allocation } from "./changes.ts";
 import { FileError } from "./file-error.ts";
 import type { Files } from "./files.ts";
@@ -28,6 +29,7 @@ export class FileHandle {
   readonly writes: boolean;
   appends: boolean;
   position = 0;
+  private isOpen = true;
 
   constructor(files: Files, entry: Entry, path: string, { reads, writes, appends }: Access) {
     this.files = files;
@@ -45,6 +47,7 @@ export class FileHandle {
 
   /** Without `offset`, reads at the position and advances it. The bytes must not be changed. */
   read(length: number, offset?: number): Buffer {
+    this.assertOpen();
     if (this.entry.kind === "directory") throw new FileError("EISDIR");
     if (!this.reads) throw new FileError("EBADF");
     const from = offset ?? this.position;
@@ -61,6 +64,7 @@ export class FileHandle {
 
   /** Returns the number of bytes written, which may be too few on a full disk. */
   write(bytes: Buffer, offset?: number): number {
+    this.assertOpen();
     if (!this.writes) throw new FileError("EBADF");
     if (bytes.length === 0 || this.entry.id === nullDevice) return bytes.length;
     const at = this.startOfWrite(offset);
@@ -75,6 +79,7 @@ export class FileHandle {
 
   /** Returns the new position. */
   seek(offset: number, from: "start" | "position" | "end"): number {
+    this.assertOpen();
     let position = offset;
     if (from === "position") position += this.position;
     if (from === "end") position += this.size;
@@ -84,6 +89,7 @@ export class FileHandle {
   }
 
   resize(size: number): void {
+    this.assertOpen();
     if (!this.writes || size < 0) throw new FileError("EINVAL");
     this.checkSize(size);
     this.files.truncate(this.entry, size);
@@ -91,8 +97,10 @@ export class FileHandle {
 
   /** As fallocate(2). The file grows to the end of the range, unless `keepsSize` is set or a hole is punched. */
   allocate(at: number, length: number, how: Allocation["how"] = "allocate", keepsSize = false): void {
+    this.assertOpen();
     const { files, entry } = this;
     if (!this.writes) throw new FileError("EBADF");
+    if (at < 0 || length < 0) throw new FileError("EINVAL");
     this.checkSize(at + length);
     if (how === "punch-hole") files.punchHole(entry, at, length);
     else if (how === "zero") files.zeroRange(entry, at, length, keepsSize);
@@ -103,7 +111,14 @@ export class FileHandle {
     if (size > maxFileBytes) throw new FileError("EFBIG");
   }
 
+  /** A program that uses a closed descriptor gets EBADF from its table of descriptors, which no longer has the handle. */
+  private assertOpen(): void {
+    assertInvariant(this.isOpen, "a file handle is not used after it was closed");
+  }
+
   close(): void {
+    this.assertOpen();
+    this.isOpen = false;
     this.files.close(this.entry);
   }
 }

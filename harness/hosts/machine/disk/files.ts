@@ -3,13 +3,17 @@
  * power cut depends on what was synced, and on the disk model (models.ts).
  *
  * Their names are in namespace.ts. A file is a log of changes (changes.ts), of which a power cut may lose or tear any that
- * were not synced (power-cut.ts).
+ * were not synced (power-cut.ts). A kill loses nothing that the process has written. Faults may also fill the disk, fail or slow down its calls,
+ * and damage synced bytes (damage.ts).
+ *
+ * Callers reject the offsets and lengths that the real system rejects. Those that arrive here are whole numbers and not negative.
  */
 
 import { crc32 } from "node:zlib";
 import type { Disk } from "../../../protocol.ts";
+import { assertInvariant } from "../../../sim/core/assert.ts";
 import type { AddedFiles } from "./added.ts";
-import { type Allocation, type Change, isWrite } from "./changes.ts";
+import { type Allocation, type Change, hasValidRange, isWrite } from "./changes.ts";
 import { Contents, isZero } from "./contents.ts";
 import type { Names } from "./directories.ts";
 import type { SyncOptions } from "./disk-model.ts";
@@ -213,6 +217,7 @@ export class Files extends Namespace {
   writeSome(file: Entry, at: number, bytes: Buffer): number {
     this.step("write", file);
     const count = this.space.roomFor(file.id, this.load(file), at, bytes.length);
+    assertInvariant(count <= bytes.length && (count > 0 || bytes.length === 0), "a write takes some or all of its bytes");
     if (count < bytes.length) this.shortWrites++;
     this.putBytes(file, at, bytes.subarray(0, count));
     return count;
@@ -290,6 +295,7 @@ export class Files extends Namespace {
       orderedWith = isWrite(change) ? undefined : this.model.metadataOrder,
     }: { hashed?: unknown; orderedWith?: readonly string[] | undefined } = {},
   ): void {
+    assertInvariant(hasValidRange(change), "the offset and the length of a change are whole numbers, and not negative");
     this.copyUp(file);
     const contents = this.load(file);
     this.onAccess?.(file.id, "writes");

@@ -1,4 +1,9 @@
-/** One end of a TCP connection, as the kernel holds it: with a buffer for each direction, so that it works while the process does not. */
+/**
+ * One end of a TCP connection, as the kernel holds it: with a buffer for each direction, so that it works while the process does not.
+ *
+ * The network may delay, lose, duplicate and reorder segments, and the peer may have lost its state. So nothing is asserted about a segment
+ * that arrives. The assertions are about what this end sends.
+ */
 
 import type { NodeId } from "../../../protocol.ts";
 import { assertInvariant } from "../../../sim/core/assert.ts";
@@ -397,6 +402,10 @@ export class Connection {
   }
 
   private transmit(segment: Segment, mark: CallPosition | undefined): void {
+    assertInvariant(this.state !== "closed", "a closed connection sends no data");
+    const previous = this.unacknowledged.at(-1);
+    const isNext = previous === undefined || numberOf(segment) === numberOf(previous.segment) + 1;
+    assertInvariant(isNext, "the segments of a connection are numbered in the order of sending");
     // It carries the acknowledgement that was due.
     this.ackTask?.cancel();
     this.ackTask = undefined;
@@ -421,6 +430,7 @@ export class Connection {
     while (done < unacknowledged.length && numberOf(unacknowledged[done]!.segment) < count)
       this.bufferedBytes -= bytesIn(unacknowledged[done++]!.segment);
     if (done === 0) return;
+    assertInvariant(this.bufferedBytes >= 0, "no more bytes are acknowledged than were sent");
     unacknowledged.splice(0, done);
     this.retryMs = firstRetryMs;
     this.waitingSinceMs = this.stack.now();

@@ -31,6 +31,16 @@ it("fs refuses wrong arguments at once, and knows links, /dev/null and the empty
     return [codes, nlink, mode, fs.existsSync("")];
   }));
 
+it("fs writes at the current position if the given one is not a whole number", () =>
+  expectAsInNode(async ({ require }, folder) => {
+    const fs = require<typeof files>("node:fs");
+    const fd = fs.openSync(`${folder}/a`, "w+");
+    fs.writeSync(fd, "abcd");
+    for (const position of [1.5, Number.NaN]) fs.writeSync(fd, "x", position);
+    fs.closeSync(fd);
+    return fs.readFileSync(`${folder}/a`, "utf8");
+  }));
+
 it("a slow request is answered with 408, and a quick one with Node's headers in Node's order", () =>
   expectAsInNode(async ({ require }) => {
     const [http, net] = [require<typeof web>("node:http"), require<typeof sockets>("node:net")];

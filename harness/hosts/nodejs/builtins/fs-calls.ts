@@ -197,7 +197,8 @@ export function makeFileCalls(proc: AppProcess) {
         else if (fd === 2) proc.print(bytes.toString());
         return bytes.length;
       }
-      if (typeof at === "number" && at < 0) at = null;
+      // Node writes at the current position unless it gets a valid offset.
+      if (!Number.isSafeInteger(at) || at! < 0) at = null;
       const file = descriptor(fd, "write");
       if (!file.writes) throw fileError("EBADF", "write");
       return call("write", undefined, () => {
