@@ -37,17 +37,17 @@ function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail, runsAll, sh
   };
 }
 
-/** The course of one scenario. `text/run-reasons.ts` names the simulations that its steps make. */
+/** The steps of one scenario's campaign. `text/run-reasons.ts` names the simulations that its steps make. */
 export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Campaign> {
   // Prepare: choose the seeds, and leave out those that the journal has.
-  const course = yield* prepareCourse(dispatch, prepared, options);
-  const { batches, seedSteps, shrinker, totals } = course;
+  const state = yield* beginCampaign(dispatch, prepared, options);
+  const { batches, seedSteps, shrinker, totals } = state;
 
   // Dry run: start Linux servers without faults, and learn what they do when they are healthy. A protocol has none.
   const failedStart = batches === undefined ? undefined : yield* seedSteps.dryRun();
 
   // Seeds: run and judge their plans. With a time limit, a new failure gets the later steps at once.
-  const ran = yield* runSeeds(course, failedStart, options);
+  const ran = yield* runSeeds(state, failedStart, options);
 
   // Confirm: prepare the task that shrinks each failure. That of Linux servers first runs again, and must have the same digest.
   const groups = yield* shrinker.select(totals);
@@ -59,10 +59,10 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
 
   // Collect: wait for the traced run of each shrunk failure, and merge the failures of one bug. report/ later makes their stories.
   const failures = yield* shrinker.collect(groups, shrunk, totals);
-  return judge(course, ran, failures, options);
+  return judge(state, ran, failures, options);
 }
 
-interface Course extends Work {
+interface CampaignState extends Work {
   /** From `performance.now()`. */
   readonly startedAt: number;
   /** Undefined if no seed is to be run. */
@@ -77,7 +77,7 @@ interface Ran {
   readonly endedEarly: boolean;
 }
 
-function* prepareCourse(given: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Course> {
+function* beginCampaign(given: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<CampaignState> {
   const startedAt = performance.now();
   const seeds = seedsOf(prepared.scenario, options);
   const totals = emptyTotals(prepared);
@@ -106,8 +106,8 @@ function* prepareCourse(given: Dispatch, prepared: Prepared, options: CampaignOp
   return { ...work, startedAt, batches, isSearchCutShort };
 }
 
-function* runSeeds(course: Course, failedStart: Run | undefined, options: CampaignOptions): Steps<Ran> {
-  const { dispatch, prepared, seeds, totals, batches } = course;
+function* runSeeds(state: CampaignState, failedStart: Run | undefined, options: CampaignOptions): Steps<Ran> {
+  const { dispatch, prepared, seeds, totals, batches } = state;
   const recorded = options.journal?.entries ?? [];
   const end = batches === undefined ? undefined : yield* batches.run(failedStart);
   for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
@@ -116,12 +116,12 @@ function* runSeeds(course: Course, failedStart: Run | undefined, options: Campai
   const made = totals.runs;
   // After an interrupt, runs before the one that ended the campaign may be missing.
   const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : made >= end;
-  if (!endedEarly) yield* course.seedSteps.afterSeeds();
+  if (!endedEarly) yield* state.seedSteps.afterSeeds();
   return { made, endedEarly };
 }
 
-function judge(course: Course, { made, endedEarly }: Ran, failures: Failure[], options: CampaignOptions): Campaign {
-  const { dispatch, prepared, seeds, totals, startedAt, isSearchCutShort } = course;
+function judge(state: CampaignState, { made, endedEarly }: Ran, failures: Failure[], options: CampaignOptions): Campaign {
+  const { dispatch, prepared, seeds, totals, startedAt, isSearchCutShort } = state;
   const { timeMs } = options;
   const interrupted = !endedEarly && lacksRuns(made, seeds, options);
   const asked = seeds.count === unlimited ? undefined : seeds.count;

@@ -28,9 +28,9 @@ export function unlessUnstartable(finding: Finding, { upgrade }: Reruns): Findin
 function startOf(alone: Reruns): { readonly error: string | undefined; readonly listens: boolean } {
   return alone.keep("start", () => {
     let listens = false;
-    const idle: Script = (driver) => {
-      listens = driver.awaitServers("all").length > 0;
-      driver.wait(100_000);
+    const idle: Script = (run) => {
+      listens = run.awaitServers("all").length > 0;
+      run.wait(100_000);
       return [];
     };
     return { error: alone.calm(idle, { seed: 1 }).stop?.sentence, listens };

@@ -28,7 +28,7 @@ export interface Interruption {
 }
 
 /** A run as its script sees it. Each call lets virtual time pass until it is done. If the run ends early, the call does not return. */
-export interface RunDriver {
+export interface ScriptedRun {
   readonly nowUs: number;
   /** How many events the run has had. */
   readonly events: number;
@@ -64,7 +64,7 @@ export interface RunDriver {
 }
 
 /** Directs the clients of a run, where an operation depends on earlier responses. Returns those that got no response after the heal. */
-export type Script = (driver: RunDriver) => Settled["unanswered"];
+export type Script = (run: ScriptedRun) => Settled["unanswered"];
 
 /** What a scenario with `old` adds to its reruns. */
 export interface UpgradeReruns {

@@ -1,7 +1,7 @@
 /** Sends requests to the app one at a time, and reports the response, what the app read, and which stores it changed. */
 
 import { stripVTControlCharacters } from "node:util";
-import type { RunDriver } from "../../check/checkers/reruns.ts";
+import type { ScriptedRun } from "../../check/checkers/reruns.ts";
 import { finalRequestId } from "../../check/final-requests.ts";
 import { tableOfKey } from "../../hosts/common/activities.ts";
 import { storeCookies } from "../../hosts/common/api-client/cookies.ts";
@@ -94,9 +94,9 @@ export class Host {
         },
       }),
     );
-    const script = (driver: RunDriver): [] => {
+    const script = (run: ScriptedRun): [] => {
       try {
-        work(new Client(this, driver, () => trace));
+        work(new Client(this, run, () => trace));
       } catch (error) {
         if (error !== outOfTime) throw error;
       }
@@ -108,20 +108,20 @@ export class Host {
 
 export class Client {
   readonly host: Host;
-  private readonly driver: RunDriver;
+  private readonly run: ScriptedRun;
   private readonly trace: () => readonly TraceRecord[];
   private readonly observer: HostedObserver | RemoteObserver;
   private position = 0;
   private canResetRateLimit = true;
 
   /** Waits until the app listens and its start-up statements have ended. */
-  constructor(host: Host, driver: RunDriver, trace: () => readonly TraceRecord[]) {
+  constructor(host: Host, run: ScriptedRun, trace: () => readonly TraceRecord[]) {
     this.host = host;
-    this.driver = driver;
+    this.run = run;
     this.trace = trace;
-    this.observer = driver.can.seeInside ? host.observer : new RemoteObserver((request) => this.perform({ ...request }));
-    driver.awaitServers("all");
-    for (let waits = 0; waits < 10 && (waits === 0 || statementsIn(this.newRecords()).length > 0); waits++) driver.pause(quietUs);
+    this.observer = run.can.seeInside ? host.observer : new RemoteObserver((request) => this.perform({ ...request }));
+    run.awaitServers("all");
+    for (let waits = 0; waits < 10 && (waits === 0 || statementsIn(this.newRecords()).length > 0); waits++) run.pause(quietUs);
   }
 
   routes(): RawRoute[] {
@@ -131,16 +131,16 @@ export class Client {
   /** Waits out rate limits. `isTracked`: whether the app gets proxies, which show what it reads but may disturb it. */
   send(request: HttpRequest, session: Session = newSession(), isTracked = false): Exchange {
     let exchange = this.sendOnce(request, session, isTracked);
-    const { driver } = this;
-    if (exchange.status === 429 && !driver.can.controlTime && this.canResetRateLimit) {
+    const { run } = this;
+    if (exchange.status === 429 && !run.can.controlTime && this.canResetRateLimit) {
       // A real window takes too long to wait for, and most limiters count in memory.
-      for (const node of driver.awaitServers("all")) driver.restart(node);
-      driver.awaitServers("all");
-      driver.pause(quietUs);
+      for (const node of run.awaitServers("all")) run.restart(node);
+      run.awaitServers("all");
+      run.pause(quietUs);
       exchange = this.sendOnce(request, session, isTracked);
       this.canResetRateLimit = exchange.status !== 429;
     }
-    for (const waitUs of driver.can.controlTime ? rateLimitWaitsUs : []) {
+    for (const waitUs of run.can.controlTime ? rateLimitWaitsUs : []) {
       if (exchange.status !== 429) break;
       this.wait(waitUs);
       exchange = this.sendOnce(request, session, isTracked);
@@ -184,18 +184,18 @@ export class Client {
 
   /** Undefined if the operation failed. */
   private perform(op: { readonly f: string; readonly [field: string]: unknown }): unknown {
-    const { driver } = this;
-    const [host = "api"] = driver.awaitServers("one");
-    const [done] = driver.perform([
-      { id: finalRequestId("learn", ++this.host.requests), client: driver.clients[0]!, atUs: driver.nowUs, op: { ...op, host } },
+    const { run } = this;
+    const [host = "api"] = run.awaitServers("one");
+    const [done] = run.perform([
+      { id: finalRequestId("learn", ++this.host.requests), client: run.clients[0]!, atUs: run.nowUs, op: { ...op, host } },
     ]);
     return done?.outcome === "ok" ? done.output : undefined;
   }
 
   wait(forUs: number): void {
-    const { driver } = this;
-    const [untilUs, lastEvent] = [driver.nowUs + forUs, driver.events + maxEventsOfWait];
-    while (driver.nowUs < untilUs && driver.events < lastEvent) driver.wait(Math.min(1e6, untilUs - driver.nowUs));
+    const { run } = this;
+    const [untilUs, lastEvent] = [run.nowUs + forUs, run.events + maxEventsOfWait];
+    while (run.nowUs < untilUs && run.events < lastEvent) run.wait(Math.min(1e6, untilUs - run.nowUs));
   }
 
   /** Records the writes of a read or of a request to an unknown path. They no longer count as the effect of any request. */
@@ -204,14 +204,14 @@ export class Client {
   }
 
   private sendOnce(request: HttpRequest, session: Session, isTracked: boolean): Exchange {
-    const { driver, host } = this;
+    const { run, host } = this;
     if (host.isOutOfTime) throw outOfTime;
     const headers = withCookies({ ...session.headers, ...request.headers }, session.cookies);
     this.newRecords();
     const json = request.body === undefined ? undefined : JSON.stringify(request.body);
     const [response, observation] = this.observer.request(json, isTracked, () => {
       const response = this.perform({ ...request, headers }) as ApiResponse | undefined;
-      driver.pause(response?.status === 202 ? 2 * quietUs : pauseUs);
+      run.pause(response?.status === 202 ? 2 * quietUs : pauseUs);
       return response;
     });
     storeCookies(session.cookies, response?.cookies);

@@ -2,7 +2,7 @@
 
 import { type Instruments, inSimulation, type RequestStep, type StepFault } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation, Settled } from "../../check/checkers/recording.ts";
-import type { Interruption, RunDriver, Script } from "../../check/checkers/reruns.ts";
+import type { Interruption, Script, ScriptedRun } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../sim/index.ts";
 import type { Setup } from "../world.ts";
@@ -86,7 +86,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     interruptions.push({ node: from, atUs, ...(kind === "kill" && { restartedAtUs: cluster.nowUs }) });
   };
   const can = instruments?.can ?? inSimulation;
-  const driver: RunDriver = {
+  const run: ScriptedRun = {
     instruments,
     can,
     interruptions,
@@ -167,7 +167,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     wait: (forUs) => runUntil(cluster.nowUs + Math.max(0, forUs)),
     pause(forUs) {
       instruments?.awaitQuiet?.(forUs);
-      driver.wait(can.controlTime ? forUs : 0);
+      run.wait(can.controlTime ? forUs : 0);
     },
     awaitHeal() {
       runUntil(Math.max(cluster.nowUs, healAtUs));
@@ -183,7 +183,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     },
   };
   try {
-    const unanswered = script(driver);
+    const unanswered = script(run);
     return unanswered.length > 0 ? { unanswered } : { tookUs: Math.max(0, cluster.nowUs - healAtUs), unanswered };
   } catch (error) {
     if (error !== stopped) throw error;

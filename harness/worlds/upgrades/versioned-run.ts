@@ -1,7 +1,7 @@
 /** What a run with two versions adds to an ordinary one: the heal waits for the rollouts, and the recording shows the versions. */
 
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
-import type { RunDriver, Script } from "../../check/checkers/reruns.ts";
+import type { Script, ScriptedRun } from "../../check/checkers/reruns.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { mixedGoal } from "../../sim/model/rollout.ts";
 import type { Plan, Scenario } from "../scenario.ts";
@@ -35,19 +35,19 @@ export function finishRollouts(rollouts: Rollouts, cluster: Cluster): void {
   while (rollouts.isBusy && cluster.stop === undefined) cluster.runUntil(cluster.nowUs + 10 * stepUs);
 }
 
-/** The script with a driver that lets it pace the rollouts. `heal` is called when it awaits the heal. */
+/** The script with a run that lets it pace the rollouts. `heal` is called when it awaits the heal. */
 export function pacing(script: Script, rollouts: Rollouts, healAtUs: number, heal: () => void): Script {
-  return (driver) => {
+  return (run) => {
     const awaitStage = (stage: number): boolean => {
       rollouts.maxStage = stage;
-      while (rollouts.stage < stage && (rollouts.isBusy || driver.nowUs < healAtUs)) driver.wait(stepUs);
+      while (rollouts.stage < stage && (rollouts.isBusy || run.nowUs < healAtUs)) run.wait(stepUs);
       return rollouts.stage >= stage;
     };
     const awaitHeal = (): void => {
       awaitStage(Number.POSITIVE_INFINITY);
       heal();
     };
-    return script(Object.assign(Object.create(driver) as RunDriver, { awaitStage, awaitHeal }));
+    return script(Object.assign(Object.create(run) as ScriptedRun, { awaitStage, awaitHeal }));
   };
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { BackgroundControl, IdleTimer, JobRun, PlannedJob } from "../../../check/checkers/background.ts";
-import type { RunDriver } from "../../../check/checkers/reruns.ts";
+import type { ScriptedRun } from "../../../check/checkers/reruns.ts";
 import type { Call } from "../call.ts";
 import { deadlinesIn } from "./deadlines.ts";
 
@@ -31,19 +31,19 @@ export function isJobOf({ f, job }: Call, name: string): boolean {
 
 export class BackgroundDirector {
   readonly control: BackgroundControl;
-  private readonly driver: RunDriver;
+  private readonly run: ScriptedRun;
   private deadlineMs = 0;
   private isReversed = false;
 
-  constructor(driver: RunDriver, control: BackgroundControl) {
-    this.driver = driver;
+  constructor(run: ScriptedRun, control: BackgroundControl) {
+    this.run = run;
     this.control = control;
   }
 
   /** Fires the pollers and the intervals of libraries once, which shows those that use a database or call the project's code. */
   warmUp(): void {
     this.control.setMode("serial");
-    this.driver.wait(warmUpUs);
+    this.run.wait(warmUpUs);
     this.fireAll(({ kind, delayMs }) => kind === "interval" || (kind === "project" && delayMs <= maxPollMs));
   }
 
@@ -89,7 +89,7 @@ export class BackgroundDirector {
         if (isReady()) break;
         // An earlier job may occupy the worker, or be the one that enqueues this one.
         const other = control.waiting().find(({ name }) => !jobs.some((job) => isJobOf(job, name)));
-        if (other === undefined) this.driver.wait(1_000_000);
+        if (other === undefined) this.run.wait(1_000_000);
         else control.release(other);
       }
     }
@@ -128,7 +128,7 @@ export class BackgroundDirector {
   /** Runs the project's timers, and whatever has become due in a queue. */
   wakeAll(hasQueue: boolean): void {
     this.fireAll(({ kind }) => kind === "project");
-    if (hasQueue) this.driver.wait(noticeUs);
+    if (hasQueue) this.run.wait(noticeUs);
     this.drain();
   }
 
@@ -156,7 +156,7 @@ export class BackgroundDirector {
 
   private timeAfter(advance: NonNullable<PlannedJob["advance"]>): number {
     if ("seconds" in advance) return this.control.clockMs + advance.seconds * 1_000;
-    const deadline = deadlinesIn(this.driver.instruments!.snapshot()).find(
+    const deadline = deadlinesIn(this.run.instruments!.snapshot()).find(
       ({ table, column }) => table === advance.table && column === advance.column,
     );
     // A column in whole seconds has passed only in the next second.
@@ -167,7 +167,7 @@ export class BackgroundDirector {
   advanceTo(timeMs: number): void {
     const byMs = Math.ceil(timeMs - this.control.clockMs);
     if (!(byMs > 0)) return;
-    this.driver.jumpClocks(byMs * 1_000);
+    this.run.jumpClocks(byMs * 1_000);
     this.control.advancedMs += byMs;
   }
 
@@ -190,7 +190,7 @@ export class BackgroundDirector {
   }
 
   private runWaiting(): void {
-    for (const untilUs = this.driver.nowUs + maxBusyUs; this.driver.nowUs < untilUs; ) {
+    for (const untilUs = this.run.nowUs + maxBusyUs; this.run.nowUs < untilUs; ) {
       this.awaitIdle();
       const [next] = this.control.waiting();
       if (next === undefined) return;
@@ -200,8 +200,8 @@ export class BackgroundDirector {
 
   /** Waits for the work that is running. Jobs that are held stay held. */
   awaitIdle(): void {
-    const { driver } = this;
-    const fromUs = driver.nowUs;
-    while (driver.nowUs < fromUs + (this.control.isBusy ? maxBusyUs : lookEveryUs)) driver.wait(lookEveryUs);
+    const { run } = this;
+    const fromUs = run.nowUs;
+    while (run.nowUs < fromUs + (this.control.isBusy ? maxBusyUs : lookEveryUs)) run.wait(lookEveryUs);
   }
 }

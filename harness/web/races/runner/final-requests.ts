@@ -1,6 +1,6 @@
 /** The end of every run and try: the app settles, its databases are read, and the final requests show its state. */
 
-import type { RunDriver } from "../../../check/checkers/reruns.ts";
+import type { ScriptedRun } from "../../../check/checkers/reruns.ts";
 import { type ApiResponse, isRead } from "../call.ts";
 import { finalWaitsUs } from "../retries.ts";
 import { BackgroundDirector } from "./background.ts";
@@ -21,17 +21,17 @@ export interface Ending {
 const maxRealWaitUs = 2_000_000;
 
 /** Leaves out the waits that would take too long in real time. */
-export function affordable(driver: RunDriver, allUs: readonly number[]): number[] {
-  return allUs.filter((waitUs) => driver.can.controlTime || waitUs <= maxRealWaitUs);
+export function affordable(run: ScriptedRun, allUs: readonly number[]): number[] {
+  return allUs.filter((waitUs) => run.can.controlTime || waitUs <= maxRealWaitUs);
 }
 
-export function settle(driver: RunDriver, longerUs: number): void {
-  driver.pause(driver.settleUs);
-  const untilUs = driver.nowUs + longerUs;
-  const lastEvent = driver.events + maxEventsOfWait;
-  while (driver.nowUs < untilUs && driver.events < lastEvent) driver.wait(Math.min(1_000_000, untilUs - driver.nowUs));
-  const control = driver.instruments?.background;
-  if (control !== undefined) new BackgroundDirector(driver, control).drain();
+export function settle(run: ScriptedRun, longerUs: number): void {
+  run.pause(run.settleUs);
+  const untilUs = run.nowUs + longerUs;
+  const lastEvent = run.events + maxEventsOfWait;
+  while (run.nowUs < untilUs && run.events < lastEvent) run.wait(Math.min(1_000_000, untilUs - run.nowUs));
+  const control = run.instruments?.background;
+  if (control !== undefined) new BackgroundDirector(run, control).drain();
 }
 
 /** `unanswered`: the request that got no response, after which no other was sent. */
@@ -40,8 +40,8 @@ export function finish(
   last: readonly PlannedRequest[],
   { longerUs, mayExpire, readsTwice = false }: Ending,
 ): Pick<Execution, "state" | "stateAfterReads" | "firstReads"> & { readonly timedOut: PlannedRequest | undefined } {
-  const { instruments } = session.driver;
-  settle(session.driver, longerUs);
+  const { instruments } = session.run;
+  settle(session.run, longerUs);
   const firstReads = new Map<string, ApiResponse | undefined>();
   const isSilent = (planned: PlannedRequest): boolean => {
     if (readsTwice && isRead(planned.call)) firstReads.set(planned.id, responseIn(sendFinal(session, planned, mayExpire)));
@@ -60,9 +60,9 @@ export function finish(
 
 /** Retries a request once its user has logged in again, after a 429, and if it is a read that fails. */
 export function sendFinal(session: Session, planned: PlannedRequest, mayExpire: boolean): Outcome {
-  const { driver } = session;
-  const left = { limited: affordable(driver, finalWaitsUs.rateLimited), failed: [...finalWaitsUs.serverError] };
-  const untilUs = driver.nowUs + driver.settleUs;
+  const { run } = session;
+  const left = { limited: affordable(run, finalWaitsUs.rateLimited), failed: [...finalWaitsUs.serverError] };
+  const untilUs = run.nowUs + run.settleUs;
   let mayRenew = mayExpire;
   for (;;) {
     const outcome = session.send(planned);
@@ -74,8 +74,8 @@ export function sendFinal(session: Session, planned: PlannedRequest, mayExpire: 
     } else if (status === 429) waitUs = left.limited.shift();
     else if (!isRead(planned.call)) return outcome;
     else if (status >= 500) waitUs = left.failed.shift();
-    else if (outcome === "silent" && driver.nowUs < untilUs) waitUs = finalWaitsUs.serverError[0];
+    else if (outcome === "silent" && run.nowUs < untilUs) waitUs = finalWaitsUs.serverError[0];
     if (waitUs === undefined) return outcome;
-    driver.wait(waitUs);
+    run.wait(waitUs);
   }
 }

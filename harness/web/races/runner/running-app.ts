@@ -5,7 +5,7 @@
 
 import type { Activity, Snapshot } from "../../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
-import type { RunDriver } from "../../../check/checkers/reruns.ts";
+import type { ScriptedRun } from "../../../check/checkers/reruns.ts";
 import { type ApiResponse, type Call, isSuccess } from "../call.ts";
 import { shortRateLimitWaitsUs } from "../retries.ts";
 import { type Settings, staleForUs } from "../settings.ts";
@@ -37,7 +37,7 @@ interface Checkpoint {
 }
 
 export class RunningApp {
-  private readonly driver: RunDriver;
+  private readonly run: ScriptedRun;
   private readonly settings: Settings;
   private readonly session: Session;
   /** The state after the start; undefined if this bench never rewinds. */
@@ -51,17 +51,17 @@ export class RunningApp {
   /** How far the clocks can be set ahead before the state of the start is out of date. */
   private readonly maxAdvanceMs: number = maxAdvanceMs;
 
-  constructor(driver: RunDriver, settings: Settings, rewinds: boolean) {
-    this.driver = driver;
+  constructor(run: ScriptedRun, settings: Settings, rewinds: boolean) {
+    this.run = run;
     this.settings = settings;
-    this.session = new Session(driver, settings);
-    driver.awaitServers("all");
+    this.session = new Session(run, settings);
+    run.awaitServers("all");
     // Many apps create their tables while they already listen.
-    driver.pause(pauseUs);
-    const control = driver.instruments?.background;
-    this.director = control && new BackgroundDirector(driver, control);
+    run.pause(pauseUs);
+    const control = run.instruments?.background;
+    this.director = control && new BackgroundDirector(run, control);
     this.director?.warmUp();
-    if (rewinds) this.start = this.checkpoint(driver.nowUs);
+    if (rewinds) this.start = this.checkpoint(run.nowUs);
     if (this.start?.snapshot.hasDatabase !== true) this.start = undefined;
     const [deadline] = control && this.start ? deadlinesIn(this.start.snapshot) : [];
     if (deadline !== undefined) this.maxAdvanceMs = Math.min(maxAdvanceMs, deadline.atMs - this.start!.snapshot.clockMs);
@@ -74,7 +74,7 @@ export class RunningApp {
 
   /** Undefined if the state of the start could not be restored. */
   execute({ actions, last }: RequestSequence, options: ExecutionOptions): Execution | undefined {
-    const { driver, session, director } = this;
+    const { run, session, director } = this;
     const { pace = "usual", variation = 0 } = options;
     const keys = this.canRewind && variation === 0 && options.random === undefined ? keysOf(actions, options) : [];
     const advancedMs = director?.control.advancedMs ?? 0;
@@ -86,38 +86,37 @@ export class RunningApp {
     if (held.includes(true)) keys.splice(held.indexOf(true));
     if (jobs.some(({ job }) => job!.source === "cron")) keys.length = 0;
     for (const [key, { beganUs }] of options.keeps === undefined ? this.checkpoints : [])
-      if (driver.nowUs - beganUs > maxCheckpointAgeUs) this.checkpoints.delete(key);
+      if (run.nowUs - beganUs > maxCheckpointAgeUs) this.checkpoints.delete(key);
     const usable = options.repeatsSetUp === true ? keys.slice(0, options.keeps ?? 0) : keys;
     const skipped = usable.findLastIndex((key) => this.checkpoints.has(key)) + 1;
     const from = this.checkpoints.get(keys[skipped - 1] ?? "") ?? this.start;
     if (this.isUsed) {
-      if (from === undefined || driver.instruments?.restore(from.snapshot) !== true) return undefined;
+      if (from === undefined || run.instruments?.restore(from.snapshot) !== true) return undefined;
       session.restore(from.session);
     }
     this.isUsed = true;
-    const beganUs = skipped > 0 ? from!.beganUs : driver.nowUs;
+    const beganUs = skipped > 0 ? from!.beganUs : run.nowUs;
     const known = from?.activities ?? new Map<string, Activity>();
-    const interruptionsBefore = driver.interruptions.length;
-    if (skipped === 0 && (variation > 0 || options.hasGaps === true)) driver.instruments?.shiftSequences(1 + variation);
+    const interruptionsBefore = run.interruptions.length;
+    if (skipped === 0 && (variation > 0 || options.hasGaps === true)) run.instruments?.shiftSequences(1 + variation);
     if (variation > 0) {
-      driver.jumpClocks(variation * clockShiftUs);
+      run.jumpClocks(variation * clockShiftUs);
       this.checkpoints.clear();
     }
-    driver.instruments?.vary({ random: options.random, ...(variation > 0 && { delayMs: 2 + variation }) });
+    run.instruments?.vary({ random: options.random, ...(variation > 0 && { delayMs: 2 + variation }) });
     director?.begin(jobs, variation);
-    this.jobLog = director && new JobLog(director, driver.instruments!, from?.jobs ?? []);
+    this.jobLog = director && new JobLog(director, run.instruments!, from?.jobs ?? []);
 
     let stateBeforeLastAction: Snapshot | undefined;
     for (const [i, action] of actions.entries()) {
       if (i < skipped) continue;
-      if (options.readsBeforeLastAction === true && i === actions.length - 1)
-        stateBeforeLastAction = driver.instruments?.snapshot();
+      if (options.readsBeforeLastAction === true && i === actions.length - 1) stateBeforeLastAction = run.instruments?.snapshot();
       this.holdJobs(actions, i);
       const responses = this.make(action);
       if (held[i] === false) this.runJobs(action, jobs);
-      if (held[i] === true) driver.pause(pace === "no-wait" && jobs.length === 0 ? 0 : heldPauseUs);
+      if (held[i] === true) run.pause(pace === "no-wait" && jobs.length === 0 ? 0 : heldPauseUs);
       else if (pace !== "no-wait")
-        driver.pause(pace === "long-wait" || responses.some((one) => one?.status === 202) ? driver.settleUs : pauseUs);
+        run.pause(pace === "long-wait" || responses.some((one) => one?.status === 202) ? run.settleUs : pauseUs);
       // Slow work after this response would otherwise overlap the next request of a serial ordering.
       if (held[i] === true && pace !== "no-wait" && jobs.length === 0) director!.awaitIdle();
       // A session in the app's memory may have ended since the state was saved.
@@ -138,11 +137,11 @@ export class RunningApp {
     const jumpedMs = (director?.control.advancedMs ?? 0) - advancedMs;
     if (jumpedMs > 0) this.checkpoints.clear();
     // Durations such as the age of a thing must vary too.
-    if (driver.can.controlTime) driver.wait(variation * longerWaitUs);
-    const interruptions = driver.interruptions.slice(interruptionsBefore);
+    if (run.can.controlTime) run.wait(variation * longerWaitUs);
+    const interruptions = run.interruptions.slice(interruptionsBefore);
     // No client waits for a job whose call has timed out, so its retry needs time of its own.
     const awaitsRetry = jobs.length > 0 && interruptions.length > 0;
-    const longerUs = pace === "long-wait" || awaitsRetry ? staleForUs(this.settings, driver.can) : 0;
+    const longerUs = pace === "long-wait" || awaitsRetry ? staleForUs(this.settings, run.can) : 0;
     const mayExpire = longerUs > 0 || jumpedMs > 0 || interruptions.length > 0 || actions.some((action) => "restart" in action);
     const ending =
       options.isTrial === true ? undefined : finish(session, last, { longerUs, mayExpire, readsTwice: variation > 0 });
@@ -153,8 +152,8 @@ export class RunningApp {
       ...(stateBeforeLastAction && { stateBeforeLastAction }),
       attempts,
       activities: this.activitiesOf(attempts, known),
-      usesRandom: driver.instruments?.randomCalls !== 0,
-      tookMs: (driver.nowUs - beganUs) / 1_000 + jumpedMs,
+      usesRandom: run.instruments?.randomCalls !== 0,
+      tookMs: (run.nowUs - beganUs) / 1_000 + jumpedMs,
       ...(director && { background: this.jobLog!.all, queues: this.jobLog!.queues, hasEscapedJob: director.control.hasEscaped }),
       restarts: interruptions.flatMap(({ node, restartedAtUs }) =>
         restartedAtUs === undefined ? [] : [{ node, atUs: restartedAtUs }],
@@ -193,7 +192,7 @@ export class RunningApp {
 
   /** Returns the responses to its requests. */
   private make(action: Action): (ApiResponse | undefined)[] {
-    const { driver, session } = this;
+    const { run, session } = this;
     if ("group" in action) return session.sendAll(action.group, action.preemptions).map(responseIn);
     if ("call" in action && action.call.job !== undefined) {
       this.director?.passDeadline();
@@ -202,15 +201,15 @@ export class RunningApp {
     if ("command" in action) session.command(action.id, action.command);
     else if ("restart" in action) {
       // The app gets the time to finish, or work that it acknowledges and only then stores would be lost here too.
-      driver.pause(driver.settleUs);
-      driver.restart(action.restart);
-      if (!driver.can.controlTime) driver.awaitServers("all");
-      driver.pause(driver.settleUs);
+      run.pause(run.settleUs);
+      run.restart(action.restart);
+      if (!run.can.controlTime) run.awaitServers("all");
+      run.pause(run.settleUs);
     } else {
       let response = responseIn(session.send(action));
-      for (const waitUs of action.mayBeRefused === true ? [] : affordable(driver, shortRateLimitWaitsUs)) {
+      for (const waitUs of action.mayBeRefused === true ? [] : affordable(run, shortRateLimitWaitsUs)) {
         if (response?.status !== 429 && response?.status !== 503) break;
-        driver.wait(waitUs);
+        run.wait(waitUs);
         response = responseIn(session.send(action));
       }
       return [response];
@@ -220,12 +219,12 @@ export class RunningApp {
 
   private checkpoint(beganUs: number, known: ReadonlyMap<string, Activity> = new Map()): Checkpoint {
     const { session } = this;
-    const snapshot = this.driver.instruments?.snapshot() ?? {
+    const snapshot = this.run.instruments?.snapshot() ?? {
       clockMs: 0,
       tables: {},
       omitted: {},
       hasDatabase: false,
-      can: this.driver.can,
+      can: this.run.can,
     };
     return {
       snapshot,
@@ -241,7 +240,7 @@ export class RunningApp {
     attempts: ReadonlyMap<string, RecordedOperation>,
     known: ReadonlyMap<string, Activity>,
   ): Map<string, Activity> {
-    const { instruments } = this.driver;
+    const { instruments } = this.run;
     return new Map(
       instruments === undefined ? [] : [...attempts].map(([id, sent]) => [id, known.get(id) ?? instruments.activityOf(sent.id)]),
     );

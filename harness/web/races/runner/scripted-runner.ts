@@ -112,22 +112,22 @@ export class ScriptedRunner implements AppRunner {
     let isExecuting = true;
     let isCutShort = false;
     const { stop } = this.reruns.calm(
-      (driver) => {
-        this.can = driver.can;
-        const app = new RunningApp(driver, this.settings, this.rewinds);
-        this.startCost = !driver.can.controlTime ? realTime.startCost : (driver.instruments?.startCost ?? 1);
+      (run) => {
+        this.can = run.can;
+        const app = new RunningApp(run, this.settings, this.rewinds);
+        this.startCost = !run.can.controlTime ? realTime.startCost : (run.instruments?.startCost ?? 1);
         this.cost += this.startCost;
         const maxCost =
-          hasSegments && driver.can.repeatExactly ? this.cost + segmentCostOf(this.startCost) : Number.POSITIVE_INFINITY;
+          hasSegments && run.can.repeatExactly ? this.cost + segmentCostOf(this.startCost) : Number.POSITIVE_INFINITY;
         for (let job = first; ; ) {
-          const { events, instruments } = driver;
+          const { events, instruments } = run;
           const workMs = instruments?.workMs ?? 0;
           isExecuting = true;
           const execution = app.execute(job.sequence, job.options);
           isExecuting = false;
-          this.cost += !driver.can.controlTime
+          this.cost += !run.can.controlTime
             ? Math.max(1, ((instruments?.workMs ?? 0) - workMs) / realTime.workMsPerTry)
-            : 0.5 + (driver.events - events) / (2 * eventsPerTry);
+            : 0.5 + (run.events - events) / (2 * eventsPerTry);
           if (execution === undefined || this.isRateLimited(execution, job === first)) return [];
           const codeEvents = instruments?.takeCodeEvents?.();
           cursor.advance(codeEvents === undefined ? execution : { ...execution, codeEvents });
@@ -135,7 +135,7 @@ export class ScriptedRunner implements AppRunner {
           if (typeof next !== "object") return [];
           job = next;
           const needsStart =
-            !this.rewinds || !app.canRewind || job.options.bootSeed !== undefined || driver.events > maxEventsPerStart;
+            !this.rewinds || !app.canRewind || job.options.bootSeed !== undefined || run.events > maxEventsPerStart;
           if (needsStart || this.reruns.isInterrupted()) return [];
           if (this.cost >= maxCost && !this.isConfirming && mayBeginSegment(job)) {
             // The search does not need the next start, so its budget does not pay for it.

@@ -2,7 +2,7 @@
 
 import type { Preemption } from "../../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
-import type { PlannedOperation, RunDriver } from "../../../check/checkers/reruns.ts";
+import type { PlannedOperation, ScriptedRun } from "../../../check/checkers/reruns.ts";
 import { finalRequestId, finalRequestParts } from "../../../check/final-requests.ts";
 import { storeCookies } from "../../../hosts/common/api-client/cookies.ts";
 import { type Command, startedNodeOf, withCookies } from "../../../hosts/common/api-client/http.ts";
@@ -54,15 +54,15 @@ const copyOf = (users: SessionState["users"]): Map<string, User> =>
 export class Session {
   /** The operations that have ended, without those that a `restore` has undone. */
   history: RecordedOperation[] = [];
-  readonly driver: RunDriver;
+  readonly run: ScriptedRun;
   private readonly port: number | undefined;
   private responses = new Map<string, ApiResponse>();
   private users = new Map<string, User>();
   private readonly sent = new Map<string, number>();
   private hasBegun = false;
 
-  constructor(driver: RunDriver, { port }: Settings) {
-    this.driver = driver;
+  constructor(run: ScriptedRun, { port }: Settings) {
+    this.run = run;
     this.port = port;
   }
 
@@ -84,26 +84,24 @@ export class Session {
   /** Sends the requests and waits for all: at once, each after its delay, or with `preemptions` in the interleaving that those give. */
   sendAll(all: readonly PlannedRequest[], preemptions?: readonly (readonly Preemption[])[]): Outcome[] {
     const hosts = this.hosts();
-    const operations = all.map(
-      ({ id, call, client = this.driver.clients[0]!, afterUs = 0, host }): PlannedOperation | undefined => {
-        const filled = filledIn(call, (other) => this.responses.get(other));
-        if (filled === undefined) return undefined;
-        const { grants: _, renews: __, server = 0, ...request } = filled;
-        const user = this.userOf(call);
-        const headers = withCookies({ ...user.headers, ...request.headers }, user.cookies);
-        const op = {
-          ...request,
-          ...(Object.keys(headers).length > 0 && { headers }),
-          ...this.address(host ?? hosts[server % hosts.length]),
-        };
-        return { id: this.idInHistory(id), client, atUs: this.driver.nowUs + afterUs, op };
-      },
-    );
+    const operations = all.map(({ id, call, client = this.run.clients[0]!, afterUs = 0, host }): PlannedOperation | undefined => {
+      const filled = filledIn(call, (other) => this.responses.get(other));
+      if (filled === undefined) return undefined;
+      const { grants: _, renews: __, server = 0, ...request } = filled;
+      const user = this.userOf(call);
+      const headers = withCookies({ ...user.headers, ...request.headers }, user.cookies);
+      const op = {
+        ...request,
+        ...(Object.keys(headers).length > 0 && { headers }),
+        ...this.address(host ?? hosts[server % hosts.length]),
+      };
+      return { id: this.idInHistory(id), client, atUs: this.run.nowUs + afterUs, op };
+    });
     const sendable = operations.filter((operation) => operation !== undefined);
     // Nodes that are held nowhere start in lockstep, and not one after the other.
     const isLockstep = preemptions?.flat().length === 0 && all.every(({ call }) => startedNodeOf(call) !== undefined);
     const held = isLockstep ? undefined : preemptions?.filter((_, i) => operations[i] !== undefined);
-    const ended = [...(held === undefined ? this.driver.perform(sendable) : this.driver.interleave(sendable, held))];
+    const ended = [...(held === undefined ? this.run.perform(sendable) : this.run.interleave(sendable, held))];
     this.history.push(...ended.filter((operation) => operation !== undefined));
     return all.map((planned, i) => {
       if (operations[i] === undefined) return "unsent";
@@ -127,9 +125,7 @@ export class Session {
   /** Gives the first client a command. Its result is in the history. */
   command(id: string, command: Command): void {
     const op = { f: command.kind, command, ...this.address(this.hosts()[0]) };
-    const [ended] = this.driver.perform([
-      { id: this.idInHistory(id), client: this.driver.clients[0]!, atUs: this.driver.nowUs, op },
-    ]);
+    const [ended] = this.run.perform([{ id: this.idInHistory(id), client: this.run.clients[0]!, atUs: this.run.nowUs, op }]);
     if (ended !== undefined) this.history.push(ended);
   }
 
@@ -140,7 +136,7 @@ export class Session {
   }
 
   private hosts(): readonly NodeId[] {
-    const hosts = this.driver.awaitServers(this.hasBegun ? "one" : "all");
+    const hosts = this.run.awaitServers(this.hasBegun ? "one" : "all");
     this.hasBegun = true;
     return hosts;
   }

@@ -24,27 +24,27 @@ const pauseUs = 10_000;
 
 export function upgradeScript(settings: Settings, operations: readonly PlannedOperation[], replay: Replay = {}): Script {
   const { like, variation = 0, settlesBefore } = replay;
-  return (driver) => {
-    const session = new Session(driver, settings);
+  return (run) => {
+    const session = new Session(run, settings);
     let isOver = false;
     const finishRollouts = (): void => {
       if (isOver) return;
       isOver = true;
-      driver.awaitHeal();
-      driver.pause(driver.settleUs);
+      run.awaitHeal();
+      run.pause(run.settleUs);
     };
-    driver.awaitStage!(0);
-    driver.awaitServers("all");
-    if (variation > 0) driver.jumpClocks(variation * clockStepUs);
+    run.awaitStage!(0);
+    run.awaitServers("all");
+    if (variation > 0) run.jumpClocks(variation * clockStepUs);
     for (const operation of operations) {
       const { stage = 0, last } = operation.op as StagedCall;
       const host = like?.get(operation.id)?.input["host"] as string | undefined;
       if (like !== undefined && host === undefined) continue;
       if (last) finishRollouts();
-      else if (!isOver && !driver.awaitStage!(stage)) continue;
-      if (operation.id === settlesBefore) driver.pause(driver.settleUs);
-      if (stage % 2 === 0) driver.wait(variation > 1 ? pauseUs * 10 * variation : pauseUs);
-      if (host !== undefined && !driver.awaitServers("one").includes(host)) driver.awaitServers("all");
+      else if (!isOver && !run.awaitStage!(stage)) continue;
+      if (operation.id === settlesBefore) run.pause(run.settleUs);
+      if (stage % 2 === 0) run.wait(variation > 1 ? pauseUs * 10 * variation : pauseUs);
+      if (host !== undefined && !run.awaitServers("one").includes(host)) run.awaitServers("all");
       const request = { ...plannedRequestOf(operation), ...(host !== undefined && { host }) };
       if (!last) session.send(request);
       else if (sendFinal(session, request, false) === "silent" && isRead(request.call))
