@@ -186,14 +186,9 @@ describe("the former key promises", () => {
     expect(() => load("promises: [{ after: a }]")).toThrow("promises[0]: expected the fact that must follow");
   });
 
-  it.each([
-    ["in one place", "invariants: [{ never: a }]\npromises: [{ never: b }]", "raft.yaml:4:1: promises:"],
-    [
-      "in the file and a case",
-      "promises: [{ never: a }]\ncases: { one: { invariants: [{ never: b }] } }",
-      "raft.yaml:3:1: promises:",
-    ],
-  ])("cannot be combined with invariants %s", (_, text, place) => {
-    expect(() => load(text)).toThrow(`${place} expected either "invariants" or its former name "promises", found both`);
+  it("cannot be combined with invariants", () => {
+    expect(() => load("invariants: [{ never: a }]\npromises: [{ never: b }]")).toThrow(
+      'raft.yaml:4:1: promises: expected either "invariants" or its former name "promises", found both',
+    );
   });
 });

@@ -96,7 +96,11 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
 
   const names = catalogue.own?.names[file] ?? {};
   const stored = replacePathsWithNames(read.data, names);
-  const migrated = migrate(stored, { text, system: () => systemNamedBy(stored, names, catalogue) });
+  const migrated = migrate(stored, {
+    text,
+    workloads: catalogue.workloads,
+    system: () => systemNamedBy(stored, names, catalogue),
+  });
   const pathsAsWritten = writtenPaths(names);
   const asWritten = (at: Path): Path => pathsAsWritten(migrated.origin(at));
   const yaml: Yaml = { data: migrated.data, position: (at, part) => read.position(asWritten(at), part) };

@@ -41,7 +41,7 @@ export const settings = {
     .boolean({ error: "expected true or false" })
     .optional()
     .describe(
-      "when all faults have ended, each client reads up to 8 keys before it writes again, so that a write lost in the last fault shows (default: true, except in most scenarios of the included protocols)",
+      "when all faults have ended, each client reads up to 8 keys before it writes again, so that a write lost in the last fault shows (default: true)",
     ),
 };
 

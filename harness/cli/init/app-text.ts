@@ -187,7 +187,7 @@ export interface Cases {
 }
 
 /** A kill at a random time seldom falls between two statements, and never where they are synchronous. */
-const killsInWrites = "kills-in-writes: { faults: [{ kill: api, after: { sql: any, nth: 1..16 }, back-after: 50ms..200ms }] }";
+const killsInWrites = "kills-in-writes: { faults: [{ kill: api, after: { sql: any, nth: 1..16 }, for: 50ms..200ms }] }";
 
 export function scenarioText(
   name: string,
@@ -195,16 +195,15 @@ export function scenarioText(
   { hasSql, links, hasReplicas, doubled }: Cases,
 ): string {
   const disconnects = links.map((role) => `{ disconnect: api <-> ${role}, every: 100ms..600ms }`);
-  const outages = links.map((role) => `{ terminate: ${role}, at: 300ms, back-after: 500ms..1500ms }`);
+  const outages = links.map((role) => `{ terminate: ${role}, at: 300ms, for: 500ms..1500ms }`);
   const failOvers = links.map((role) => `{ fail-over: ${role}, old-primary: read-only }`);
   const cases = [
     "races: {}",
     doubled.length > 0 && `two-nodes: { nodes: ${object(doubled.map((role) => `${role}: 2`))} }`,
-    "kills: { faults: [{ kill: api, every: 300ms..1s, back-after: 50ms..200ms }] }",
+    "kills: { faults: [{ kill: api, every: 300ms..1s, for: 50ms..200ms }] }",
     hasSql && killsInWrites,
     links.length > 0 && `broken-connections: { faults: ${list(disconnects)} }`,
-    links.length > 0 &&
-      `start-during-outage: { faults: ${list(["{ kill: api, at: 290ms, back-after: 50ms..700ms }", ...outages])} }`,
+    links.length > 0 && `start-during-outage: { faults: ${list(["{ kill: api, at: 290ms, for: 50ms..700ms }", ...outages])} }`,
     links.length > 0 && hasReplicas && `fail-over: { faults: ${list(failOvers)} }`,
     "# Uncomment this to test the deployment of a branch, with its migrations: see docs/guides/upgrades.md in seedquake.",
     "# upgrade: { old: { git: origin/main }, runs: 12 }",

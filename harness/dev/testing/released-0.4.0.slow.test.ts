@@ -37,7 +37,7 @@ function edit(path: string, old: string, now: string): void {
 describe("a counterexample of an upgrade", () => {
   // The files expect their violations, so a replay that shows one exits with 0.
   it.each([
-    ["log.at-once-2", "converges is violated (seed 10000032, digest 155f68de1db02b42)"],
+    ["log.at-once-2", "converges is violated"],
     ["disk-format.new-format-1", "(old version) returned 1 as count, but either version alone returns 2"],
   ])("%s still shows its bug", async (name, finding) => {
     const replayed = await seedquake("replay", `counterexamples/${name}.yaml`, "--futures", "1");

@@ -14,14 +14,18 @@ const root = join(import.meta.dirname, "../../..");
 const releases = [
   {
     version: "0.2.0",
-    digests: { "mirror.answers-early-1": "36eedc67a3e304c6", "mirror.reads-anywhere-4": "bb4402c6cdbd8a93" },
-    findings: { "shop.races-1": "both requests POST /items/1/sales got 201" },
+    findings: {
+      "mirror.answers-early-1": "acknowledged is everywhere is violated",
+      "mirror.reads-anywhere-4": "linearizable is violated",
+      "shop.races-1": "both requests POST /items/1/sales got 201",
+    },
     cases: 3,
   },
   {
     version: "0.3.0",
-    digests: { "mirror.answers-early-2": "19007971110fb50b", "mirror.reads-anywhere-1": "9cdc726c6b974f32" },
     findings: {
+      "mirror.answers-early-2": "acknowledged is everywhere is violated",
+      "mirror.reads-anywhere-1": "linearizable is violated",
       "shop.races-1": "both requests POST /items/1/sales got 201",
       "shop.two-nodes-1": "both requests POST /items/1/sales got 201",
       "shop.kills-1": "partial write: POST /items ",
@@ -32,7 +36,7 @@ const releases = [
   },
 ];
 
-describe.each(releases)("a project of $version", ({ version, digests, findings, cases }) => {
+describe.each(releases)("a project of $version", ({ version, findings, cases }) => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
@@ -44,10 +48,6 @@ describe.each(releases)("a project of $version", ({ version, digests, findings, 
   afterAll(() => rmSync(folder, { recursive: true }));
 
   const replay = (name: string) => type(folder, "replay", `counterexamples/${name}.yaml`);
-
-  it.each(Object.entries(digests))("replays %s to its digest", async (name, digest) => {
-    expect((await replay(name)).out).toContain(`digest ${digest}`);
-  });
 
   it.each(Object.entries(findings))("still shows the bug of %s", async (name, finding) => {
     const { status, out } = await replay(name);

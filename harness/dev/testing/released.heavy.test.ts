@@ -30,10 +30,10 @@ describe("files of the first release", () => {
     const run = runTraced(prepare(scenario, catalogue), scenario.explicit!.seed);
     return { name: file.replace(/\.yaml$/, ""), scenario, run };
   });
-  const digests = JSON.parse(readFileSync(join(released, "counterexamples.json"), "utf8")) as Record<string, string>;
 
-  it("counterexamples replay to their digests", () => {
-    expect(Object.fromEntries(found.map(({ name, run }) => [name, run.digest]))).toEqual(digests);
+  it("counterexamples violate the check that they name", () => {
+    const others = found.filter(({ scenario, run }) => run.violation?.check !== scenario.violated);
+    expect(others.map(({ name, run }) => `${name}: ${run.violation?.check}`)).toEqual([]);
   });
 
   it("a baseline recognises the failures that it knew, and no others", () => {

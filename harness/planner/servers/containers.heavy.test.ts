@@ -52,7 +52,7 @@ function systemOf(name: string, ...traits: (ContainerTraits | undefined)[]): Sys
       ...simulated,
       runs: "app",
       nodeKind: "machines",
-      format: 8,
+      hasDockerContainers: containers.size > 0,
       hasCompleteServers: true,
       policy: { ...policies.servers, hasConnections: false },
       refuses: (fault) => (fault === "disconnect" ? "it has no connections" : undefined),

@@ -7,7 +7,7 @@ import { register } from "../../check/models.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { stormy } from "../../sim/testing/stormy.ts";
-import { leaseWithConsecutiveTokens } from "../../workloads/lease.ts";
+import { lease } from "../../workloads/lease.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { reportedFailures, reportedRun } from "../reported-run.ts";
@@ -37,7 +37,10 @@ it("shows an order of operations some of which were still open when the contradi
     op(3, 4, 5, { granted: 3 }),
     op(4, 6, 7, { granted: 9 }),
   ];
-  const leases = leaseWithConsecutiveTokens as Workload;
+  // In this model, the tokens are 1, 2, 3 and so on.
+  const step = ({ token }: { token: number }, _op: unknown, output?: { granted?: number }) =>
+    output === undefined || output.granted === token + 1 ? { token: token + 1, over: false } : undefined;
+  const leases = { ...lease, model: { ...lease.model, step, readOnly: () => false } } as Workload;
   const { judged } = runHistory(judgedBy(leases.model!, { ...run, history }), leases);
   expect(judged).toMatchObject({ verdict: "invalid", culprit: 3 });
   expect(judged!.order.map(({ operation, state }) => [operation, state])).toEqual([

@@ -65,5 +65,5 @@ export const racingClients = `
 protocol: register
 strategy: random
 clients: 8
-workload: { register: { operations: 6, within: 10s, mix: { read: 1, write: 1 } } }
+workload: { register: { operations: 6, within: 10s, mix: { read: 1, write: 1 }, final-reads: false } }
 `;

@@ -3,7 +3,9 @@
  * The rules and numbers here describe files that exist, so they must not follow later changes of the simulator.
  */
 
+import { z } from "zod";
 import { stream } from "../../sim/index.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import type { World } from "../../worlds/world.ts";
 import { isKeys, type Keys } from "./spellings.ts";
 
@@ -12,6 +14,7 @@ interface OldRun {
   readonly text: string;
   /** Undefined for a protocol. */
   readonly world: World | undefined;
+  readonly workloads: readonly Workload[];
   readonly seed: number;
 }
 
@@ -26,7 +29,8 @@ interface FormatRow {
 
 /** The oldest formats come first. */
 export const formatRows: readonly FormatRow[] = [
-  { upTo: 2, defaults: () => ({ ending: "requests-first" }) },
+  { upTo: 1, changes: withResetsAtKills },
+  { upTo: 2, defaults: () => ({ ending: "requests-first" }), changes: withoutFinalReads },
   { upTo: 4, defaults: (run) => ifLinuxServers(run, { start: "first" }) },
   { upTo: 5, defaults: (run) => startAndEnding(run, (count) => run.seed % count === 0) },
   { upTo: 6, changes: ({ plan }) => (Array.isArray(plan) ? { plan: plan.map(withViaInOperation) } : {}) },
@@ -63,6 +67,24 @@ function choicesOfSeed(run: OldRun): Keys {
     ...ifDocker(run, { "health-checks": isOneIn(3) ? "throughout" : "at-start" }),
     ...ifLinuxServers(run, { watch: (seed >= 1 && seed <= 3) || isOneIn(8) ? "long" : "short" }),
   };
+}
+
+/** A kill of an app's process also reset its connections, where Linux closes them in an orderly way. */
+function withResetsAtKills({ faults }: Keys, { world }: OldRun): Keys {
+  if (world?.runs !== "app" || !Array.isArray(faults)) return {};
+  // A kill that waits for a handler or a moment has no time for which a fault could be planned.
+  const timed = faults.filter(isKeys).filter(({ kill, at, cut }) => kill !== undefined && at !== undefined && cut === undefined);
+  const resets = timed.map(({ kill, at }) => ({ disconnect: kill, at }));
+  // They come last, so that the other items keep their lines.
+  return { faults: [...faults, ...resets] };
+}
+
+/** The clients of a protocol did not read before their final requests. */
+function withoutFinalReads({ workload }: Keys, { world, workloads }: OldRun): Keys {
+  if (world !== undefined || !isKeys(workload)) return {};
+  const own = workloads.find(({ name }) => isKeys(workload[name]));
+  if (!(own?.schema instanceof z.ZodObject && "final-reads" in own.schema.shape)) return {};
+  return { workload: { ...workload, [own.name]: { "final-reads": false, ...(workload[own.name] as Keys) } } };
 }
 
 /** `via` was an ordinary field of the operation, and did not name a server. */

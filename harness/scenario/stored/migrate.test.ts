@@ -62,7 +62,7 @@ matrix: { mutant: [seed-article, none] }
   });
 
   it("include the word of a fault", () => {
-    const { data } = migrate({ faults: [{ "delay-goroutine": "any" }] }, { text: "", system: () => undefined });
+    const { data } = migrate({ faults: [{ "delay-goroutine": "any" }] }, { text: "", workloads, system: () => undefined });
     expect(data).toEqual({ faults: [{ "delay-thread": "any" }] });
   });
 });
@@ -71,7 +71,7 @@ describe("an explicit scenario of an earlier format", () => {
   const pod = { isReplacedAtStop: true };
   const worlds = {
     protocol: undefined,
-    node: { nodeJsRoles: ["api"] },
+    node: { runs: "app", nodeJsRoles: ["api"] },
     docker: { hasCompleteServers: true, hasDockerContainers: true },
     pods: {
       hasCompleteServers: true,
@@ -83,13 +83,22 @@ describe("an explicit scenario of an earlier format", () => {
     },
   };
   const migrated = (kind: keyof typeof worlds, keys: object) =>
-    migrate({ seed: 1, ...keys }, { text: "", system: () => ({ world: worlds[kind] }) as never }).data as Record<string, unknown>;
+    migrate({ seed: 1, ...keys }, { text: "", workloads, system: () => ({ world: worlds[kind] }) as never }).data as Record<
+      string,
+      unknown
+    >;
 
   it.each([
     ["protocol", { format: 2 }, { ending: "requests-first" }],
     ["protocol", { format: 3 }, { ending: "quiet-first" }],
     ["protocol", { format: 3, seed: 8 }, { ending: "requests-first" }],
     ["protocol", { format: 1, ending: "quiet-first" }, { ending: "quiet-first" }],
+    [
+      "protocol",
+      { format: 2, workload: { register: { within: "1s" } } },
+      { workload: { register: { within: "1s", "final-reads": false } } },
+    ],
+    ["node", { format: 1, faults: [{ kill: "a", at: "1s" }] }, { faults: [{ kill: "a" }, { disconnect: "a", at: "1s" }] }],
     ["docker", { format: 4 }, { start: "first", "health-checks": "at-start", watch: "short" }],
     ["docker", { format: 5, seed: 28 }, { start: "first", ending: "requests-first" }],
     ["docker", { format: 5, seed: 29 }, { start: "warm", ending: "quiet-first" }],
@@ -159,5 +168,5 @@ it("is the only code that reads the format of a scenario", () => {
     `\\b${holder}\\??(?:\\.format\\b|\\["format"\\])|\\bformat\\b[^:;]*\\}: (?:ScenarioFile|Scenario|Setup|Prepared)\\b`,
   );
   const readers = sources.filter((path) => reads.test(readFileSync(join(harness, path), "utf8")));
-  expect(readers.filter((path) => !path.startsWith("campaign/baseline/collect/"))).toEqual([]);
+  expect(readers).toEqual([]);
 });

@@ -10,6 +10,7 @@
  * A migration changes only data. The plan then runs under today's rules, like any other.
  */
 
+import type { Workload } from "../../workloads/workload.ts";
 import type { System } from "../../worlds/world.ts";
 import type { Path } from "../problems/problems.ts";
 import { formatRows } from "./formats.ts";
@@ -25,6 +26,7 @@ export interface Migrated {
 
 export interface StoredFile {
   readonly text: string;
+  readonly workloads: readonly Workload[];
   /** Returns the system that the file names, or undefined if it names none that is known. */
   system(): System | undefined;
 }
@@ -36,7 +38,7 @@ export function migrate(stored: unknown, file: StoredFile): Migrated {
   const { format, seed } = renamed.data;
   const rows = formatRows.filter(({ upTo }) => typeof format === "number" && format <= upTo);
   if (rows.length === 0 || !Number.isSafeInteger(seed)) return renamed;
-  const run = { text: file.text, world: file.system()?.world, seed: Number(seed) };
+  const run = { text: file.text, workloads: file.workloads, world: file.system()?.world, seed: Number(seed) };
   const data = { ...renamed.data };
   for (const { defaults, changes } of rows) {
     for (const [key, value] of Object.entries(defaults?.(run) ?? {}))

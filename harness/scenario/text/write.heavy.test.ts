@@ -62,7 +62,8 @@ test("a counterexample is a scenario that a person can read", () => {
 # election safety is violated: n1 and n3 both lead term 4
 #
 # npx seedquake replay x.yaml
-format: 1
+format: 12
+edition: 15
 description: the old leader must not answer
 protocol: paxos
 mutant: vote-not-persisted
@@ -76,6 +77,7 @@ settle: 4s
 check: [linearizable, invariants]
 expect: { violation: election safety }
 seed: 408
+ending: requests-first
 heal: 8s
 faults:
   - { name: nap, crash: [n1, n3], at: 1s, for: 2.5s }

@@ -49,6 +49,8 @@ export function twoGroups(make: Make = raftOver(keyValue)): Protocol {
     name: "two-groups",
     roles: [{ name: "server", default: 5, min: 5, max: 5 }],
     orders: {},
+    // Each group of three needs two of its members.
+    survivesWithout: () => ({ server: 1 }),
     create: (ctx, options) => new Shards(ctx, options, make),
     invariants: Object.entries(members).flatMap(([group, nodes]) =>
       raftInvariants.map((invariant) => invariantOf(group, invariant, nodes)),

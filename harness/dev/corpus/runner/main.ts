@@ -9,7 +9,7 @@ import { type Flags, parseCommandLine, searchOptions, usage } from "./options.ts
 import { editionLabel, openMisses, withTables } from "./page.ts";
 import { checkout, recordedResults } from "./paths.ts";
 import { prepareProject } from "./project.ts";
-import { checkStory, reproduce } from "./reproduce.ts";
+import { checkStory, renewSaved, reproduce } from "./reproduce.ts";
 import { type Result, readResults } from "./results.ts";
 import { hasCounterexample, saveCounterexample } from "./saved.ts";
 import { searchScreened } from "./screening.ts";
@@ -130,7 +130,7 @@ function reproduceCommand(bugs: readonly Bug[], flags: Flags, attempt = reproduc
     console.log(`${bug.name}: ${bug.title}`);
     const options = { ...searchOptions({ ...bug, tier: "full" }, flags), results: undefined };
     const { output, problem, report } = await attempt(build, bug, options, shrinkSecondsOf(flags));
-    if (flags.save && attempt === reproduce && report !== undefined) saveCounterexample(bug, report);
+    if (flags.save && report !== undefined) saveCounterexample(bug, report);
     console.log(`${output}\n${problem === undefined ? "reproduced" : `not reproduced: ${problem}`}`);
     if (problem !== undefined) process.exitCode ??= 1;
   });
@@ -179,7 +179,7 @@ async function main(): Promise<void> {
   if (flags.help) console.log(usage);
   else if (command === "list") console.log(bugTable(select(["quick", "full"], "include")));
   else if (command === "reproduce") await reproduceCommand(select([]), flags);
-  else if (command === "stories") await reproduceCommand(select(saved), flags, checkStory);
+  else if (command === "stories") await reproduceCommand(select(saved), flags, flags.save ? renewSaved : checkStory);
   else if (command === "search") await searchCommand(select(["quick"]), flags);
   else if (command === "misses") await missesCommand(select(["quick", "full"]), flags);
   else if (command === "compare") await compareCommand(select(["quick"]), flags);

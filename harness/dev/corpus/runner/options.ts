@@ -29,7 +29,7 @@ BUG is a name, a tier (quick, full, population), a system, a release or the numb
   --unscreened               run every seed for each bug of a population, and not only those that trigger it
   --results FILE             the file to append to and resume from (default: reports/corpus.jsonl)
   --shrink-minutes N         shrink a reproduction for this long
-  --save                     with reproduce: keep the counterexample in the bug's folder
+  --save                     with reproduce or stories: keep the counterexample in the bug's folder
   --build FOLDER             the build of seedquake (default: this checkout)
   --label TEXT               its name in the results (default: its version, hash and arguments)
   --strategy NAME            passed to its \`seedquake run\`

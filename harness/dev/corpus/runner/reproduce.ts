@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Bug } from "./bugs.ts";
 import type { Build } from "./command.ts";
 import { type Project, prepareProject } from "./project.ts";
-import { hasCounterexample, replaySaved } from "./saved.ts";
+import { copySaved, hasCounterexample, replaySaved } from "./saved.ts";
 import { type SearchOptions, search } from "./search.ts";
 import { omissions, runForStory, type Story, showsBug } from "./stories.ts";
 
@@ -37,6 +37,14 @@ export async function checkStory(build: Build, bug: Bug, options: SearchOptions)
   if (saved.report !== undefined) return saved;
   const found = await reproduce(build, bug, options);
   return { ...found, output: `the saved counterexample does not show the bug here\n${found.output}` };
+}
+
+/** Runs the saved counterexample as a scenario, so that its report has the same plan as this edition writes it. */
+export async function renewSaved(build: Build, bug: Bug): Promise<Attempt> {
+  if (!hasCounterexample(bug)) return { output: "", problem: "it has no saved counterexample; use reproduce --save" };
+  const project = prepareProject(bug, "faulty", bug.aimed === undefined ? "general" : "aimed");
+  const saved = { ...project, scenario: copySaved(bug, project) };
+  return judgeStory(bug, saved, await runForStory(build, saved, {}));
 }
 
 function judgeStory(bug: Bug, project: Project, story: Story): Attempt {

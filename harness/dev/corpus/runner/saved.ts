@@ -28,12 +28,18 @@ export function saveCounterexample(bug: Bug, report: string): void {
   writeFileSync(fileOf(bug), text.replace(/^inputs:.*\n(?: .*\n)*/m, ""));
 }
 
-/** The story has no failure if the run passes, as it may with another compiler or C library. */
-export async function replaySaved(build: Build, bug: Bug, project: Project): Promise<Story> {
-  const out = join("reports", `${bug.name}-saved`);
+/** Copies the counterexample into the project, and returns its name there. */
+export function copySaved(bug: Bug, project: Project): string {
   // The file's name appears in the story, where `textOf` removes that of the project's scenario.
   const scenario = `saved-${project.scenario}`;
   copyFileSync(fileOf(bug), join(project.folder, scenario));
+  return scenario;
+}
+
+/** The story has no failure if the run passes, as it may with another compiler or C library. */
+export async function replaySaved(build: Build, bug: Bug, project: Project): Promise<Story> {
+  const out = join("reports", `${bug.name}-saved`);
+  const scenario = copySaved(bug, project);
   rmSync(join(project.folder, out), { recursive: true, force: true });
   const { status, output } = await runNode(project.folder, [build.cli, "replay", scenario, "--out", out]);
   if (status !== 1) return { output, failure: undefined };

@@ -1,6 +1,5 @@
 /**
- * The counterexamples, the baseline and the journals that 0.7.0 wrote for a C server and a Go server. The C server is rebuilt, so its
- * runs may have other digests than they had then.
+ * The counterexamples, the baseline and the journals that 0.7.0 wrote for a C server and a Go server.
  */
 
 import { execFileSync } from "node:child_process";
