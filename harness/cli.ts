@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+
 /** The command line: runs the command that was typed and returns the exit status. Each command is a file in cli/. */
 
 import { realpathSync } from "node:fs";
@@ -11,6 +12,7 @@ import { complain, exit, missingParts, paint, takeProblems } from "./cli/termina
 import { UsageError } from "./cli/usage.ts";
 import { usageErrorOf } from "./cli/wrong-words.ts";
 import { describeForeignError } from "./project/foreign-code.ts";
+import { maskStream } from "./project/output-mask.ts";
 import { writeStacks } from "./project/written-stacks.ts";
 import { argument } from "./report/words/names.ts";
 import { didYouMean } from "./text/suggest.ts";
@@ -191,13 +193,15 @@ function usesWorkers([command = "", ...rest]: readonly string[]): boolean {
 
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
   let hasLostOutput = false;
-  for (const stream of [process.stdout, process.stderr])
+  for (const stream of [process.stdout, process.stderr]) {
+    maskStream(stream);
     stream.on("error", (error: NodeJS.ErrnoException) => {
       // The reader of a pipe may stop early (`seedquake replay ... | head`). That is not an error.
       if (error.code === "EPIPE" || hasLostOutput) return;
       hasLostOutput = true;
       if (stream === process.stdout) complain(`cannot write to standard output: ${error.message}`);
     });
+  }
   if (usesWorkers(process.argv.slice(2))) startThreadEarly();
   // The user's code may call process.exit(0) from a timer, or leave Node nothing to wait for. Neither is a pass.
   let hasResult = false;

@@ -111,9 +111,9 @@ const knowServers: Readonly<Record<string, string>> = {
     values/moments values/tolerated-kinds values/versions`,
   run: `alerts failure/fingerprint failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
     failure/shrink/simpler failure/shrink/times failure/signature failure/identity kinds metrics/figures
-    metrics/holders metrics/kinds prepare reruns reruns/caches run`,
+    metrics/holders metrics/kinds prepare reruns reruns/caches run secrets`,
   project: "inputs start-check user-bundle user-modules",
-  campaign: `campaign dispatch executors/executor executors/masked-results executors/pool executors/tasks executors/this-thread
+  campaign: `campaign dispatch executors/executor executors/pool executors/tasks executors/this-thread
     executors/worker expectation baseline/collect/missing-bugs baseline/collect/remeasure baseline/figures baseline/fixed journal/merge journal/slices
     journal/writer kinds queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
     run-campaign suite tally tested unfinished-runs verdict`,
@@ -166,6 +166,10 @@ const doors: Readonly<Record<string, string>> = {
   "harness/project/shared-packages.ts": "files",
   "harness/project/load.ts": "files",
   "harness/project/write-file.ts": "files",
+  "harness/project/secret-references.ts": "files",
+  "harness/project/output-mask.ts": "the environment and the working directory",
+  "harness/text/masked-values.ts": "a test for UTF-8",
+  "harness/text/secret-bytes.ts": "decompression",
   "harness/project/process-folders.ts": "files",
   "harness/project/places.ts": "the working directory",
   "harness/project/supporting-files.ts": "files",

@@ -15,12 +15,14 @@ import { inFolder, type Setting } from "../report/index.ts";
 import { recordOf, withStableCrashPoints } from "../run/failure/regression.ts";
 import { holders } from "../run/metrics/holders.ts";
 import { workloadOf, worldOf } from "../scenario/catalogue.ts";
-import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
+import type { Catalogue, Scenario } from "../scenario/index.ts";
 import { withViolatedCheck } from "../scenario/stored/edition.ts";
+import { credentialsInCode } from "../text/credentials.ts";
 import { Secrets } from "../text/secrets.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { describeWithMaintenance } from "../workloads/servers/maintenance.ts";
+import { counterexampleText } from "./counterexample-text.ts";
 import { pageParts } from "./page-parts.ts";
 import { thisPlatform } from "./platform.ts";
 import { describeSettingPlace } from "./setting-places.ts";
@@ -66,9 +68,12 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
     failures.flatMap((campaign) => campaign.failures.map((failure) => [failure.scenario, failure.violation])),
   );
   const own = Object.values(catalogue.own?.names ?? {}).flatMap((modules) => Object.values(modules));
-  // The code may hold the same value as its .env file, as a default.
-  const secrets = new Secrets(catalogue.protocols.flatMap((system) => worldOf(system).secrets ?? []));
-  const maskOfSource = (line: string): string => (secrets.isEmpty ? line : secrets.mask(line));
+  // The code may hold the same value as its .env file, as a default, and an app file may have credentials of its own.
+  const given = catalogue.protocols.flatMap((system) => worldOf(system).secrets ?? []);
+  const maskedSource = (lines: readonly string[]): string[] => {
+    const { mask } = new Secrets([...given, ...credentialsInCode(lines.join("\n"))], { hidesTokens: given.length > 0 });
+    return lines.map(mask);
+  };
   return {
     words(name, roundTrip) {
       const named = catalogue.workloads.find((one) => one.name === name)!;
@@ -77,9 +82,9 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
     },
     yaml: (scenario) => {
       const violation = violations.get(scenario);
-      if (violation === undefined) return writeExplicit(scenario, catalogue);
+      if (violation === undefined) return counterexampleText(scenario, catalogue);
       const { check, sentence } = violation;
-      return writeExplicit(withViolatedCheck(scenario, check), catalogue, [`${check} is violated: ${sentence}`]);
+      return counterexampleText(withViolatedCheck(scenario, check), catalogue, [`${check} is violated: ${sentence}`]);
     },
     recordOf: (origin, { scenario, violation, run }) =>
       recordOf(origin, withStableCrashPoints(scenario, run.trace, catalogue), violation, catalogue),
@@ -96,10 +101,13 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
     },
     source: (site) => {
       const found = sourceLines(site, own);
-      return found && { ...found, lines: found.lines.map(maskOfSource) };
+      return found && { ...found, lines: maskedSource(found.lines) };
     },
     ...(process.stdout.columns === undefined ? {} : { width: Math.min(process.stdout.columns, widest) }),
-    readSource: (path) => linesOf(path)?.map(maskOfSource).join("\n"),
+    readSource: (path) => {
+      const lines = linesOf(path);
+      return lines && maskedSource(lines).join("\n");
+    },
     missing: missingParts,
     page: pageParts(),
     out: outDir.replaceAll("\\", "/"),

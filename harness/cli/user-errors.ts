@@ -11,7 +11,7 @@ import { WriteError } from "../project/write-file.ts";
 import { SummaryError } from "../report/reporters/summary-schema.ts";
 import { TrendError } from "../report/studies/trend.ts";
 import { ReportError } from "../report/write.ts";
-import { SecretError } from "../run/servers/secrets.ts";
+import { SecretError } from "../run/secrets.ts";
 import { problemLine, ScenarioError } from "../scenario/index.ts";
 import { NoSandboxError } from "../worlds/consent.ts";
 import { complain } from "./terminal.ts";

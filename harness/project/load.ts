@@ -7,6 +7,7 @@ import { TextDecoding } from "../check/formats/bytes.ts";
 import { FormatError } from "../check/formats/index.ts";
 import { CodedError } from "../codes.ts";
 import { faults } from "../faults/index.ts";
+import { secretsOf } from "../run/secrets.ts";
 import {
   type Catalogue,
   isCase,
@@ -25,7 +26,9 @@ import { workloads as coreWorkloads } from "../workloads/index.ts";
 import type { Consent } from "../worlds/consent.ts";
 import { fullName, type Scenario } from "../worlds/scenario.ts";
 import { importModule } from "./import-module.ts";
+import { environmentSecrets, rememberSecrets } from "./output-mask.ts";
 import { placesOf } from "./places.ts";
+import { withReferredValues } from "./secret-references.ts";
 import { withoutSupportingFiles } from "./supporting-files.ts";
 import { importUserModules } from "./user-imports.ts";
 import { bundleUserModules } from "./user-modules.ts";
@@ -36,7 +39,7 @@ type Registry = Pick<Catalogue, "protocols"> & Partial<Pick<Catalogue, "workload
 /** Our faults, with the protocols and workloads of the given module, and the user's own that were bundled. @throws UserModuleError */
 export async function catalogueFrom(registry: string, own?: OwnFiles, makesRuns = true): Promise<Catalogue> {
   const { protocols, workloads = coreWorkloads } = (await importModule(registry)) as Registry;
-  const ours = { protocols, faults, workloads, readBeside };
+  const ours = { protocols, faults, workloads, readBeside, secrets: environmentSecrets() };
   return own === undefined ? ours : importUserModules(ours, own, makesRuns);
 }
 
@@ -137,7 +140,9 @@ function tidyPath(file: string): string {
 
 /** Reads and checks a file's scenarios, one for each case. @throws ScenarioError for what is in it, LoadError when it cannot be read. */
 export function readCases(file: string, catalogue: Catalogue): readonly Scenario[] {
-  return loadScenarios(readText(file), file, catalogue);
+  const scenarios = loadScenarios(withReferredValues(readText(file), file), file, catalogue);
+  for (const scenario of scenarios) rememberSecrets(secretsOf(scenario, catalogue).given);
+  return scenarios;
 }
 
 /** UTF-8 or UTF-16, as some editors and PowerShell write it, without the byte order mark. @throws LoadError */

@@ -17,8 +17,8 @@ import type { Consent } from "../worlds/consent.ts";
 import { ExportError } from "./git-export.ts";
 import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
 import { canonical, hasCode, placesOf } from "./places.ts";
+import { withReferredValues } from "./secret-references.ts";
 import { PlatformApps } from "./servers/platform-apps.ts";
-import { PasswordError } from "./servers/saved-passwords.ts";
 import type { Apps, Bundle } from "./user-bundle.ts";
 import { asProgram, bundleFiles, saveBundle, UserModuleError } from "./user-bundle.ts";
 
@@ -38,7 +38,7 @@ export async function bundleUserModules(
   const composed = new PlatformApps();
   const records = new InputRecords();
   for (const file of files) {
-    const text = existsSync(file) ? readFileSync(file, "utf8") : "";
+    const text = existsSync(file) ? withReferredValues(readFileSync(file, "utf8"), file) : "";
     const texts = textsOf(text);
     notByPath(file, texts);
     const own = programPaths(text);
@@ -131,7 +131,6 @@ function platformAppsIn(file: string, text: string, composed: PlatformApps): Rec
   try {
     return composed.addScenario(file, text);
   } catch (error) {
-    if (error instanceof PasswordError) throw new UserModuleError(error.message, error.code);
     throw error instanceof ExportError ? new UserModuleError(`${file}: old.git: ${error.message}`, error.code) : error;
   }
 }

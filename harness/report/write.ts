@@ -18,6 +18,7 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import type { Campaign, Suite } from "../campaign/campaign.ts";
 import { CodedError } from "../codes.ts";
+import { maskOutput } from "../project/output-mask.ts";
 import { writeFailureOf, writeUserFile } from "../project/write-file.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { orElse } from "../text/or-else.ts";
@@ -84,7 +85,7 @@ function syncFolder(path: string): void {
 function writeDurably(path: string, text: string): void {
   const handle = openSync(path, "wx");
   try {
-    writeFileSync(handle, text);
+    writeFileSync(handle, maskOutput(text));
     fsyncSync(handle);
   } finally {
     closeSync(handle);
@@ -369,6 +370,6 @@ export function writeRun(outDir: string, run: ReportedRun, setting: Setting): st
 /** Writes one file like `writeUserFile`, creates its folder if necessary, and returns its path. */
 export function writePage(path: string, text: string): string {
   makeFolder(dirname(path));
-  writeUserFile(path, text);
+  writeUserFile(path, maskOutput(text));
   return resolve(path);
 }

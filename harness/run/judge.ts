@@ -8,6 +8,7 @@ import { withAdvice } from "../sim/model/remarks.ts";
 import { firstEffects } from "../worlds/outages.ts";
 import type { Recorded } from "./kind.ts";
 import { KnownViolations } from "./known-findings.ts";
+import { maskedViolation } from "./masked-violation.ts";
 import { type Figures, figuresOf } from "./metrics/figures.ts";
 import { countKinds } from "./metrics/operation-kinds.ts";
 import { additionsOf } from "./plan-additions.ts";
@@ -26,7 +27,7 @@ export function judgeRun(
 ): Run {
   const { prepared, seed, plan, recording } = recorded;
   const findings: Finding[] = [];
-  const known = new KnownViolations(prepared.scenario, recording);
+  const known = new KnownViolations(prepared.scenario, recording, prepared.mask);
   const decided = decideVerdict(recorded, known, (checker) => {
     const found = unlessMalformed(checker, ask);
     findings.push(found);
@@ -46,12 +47,12 @@ export function judgeRun(
   return prepared.kind.extendRun(run, recorded, finding);
 }
 
-function verdictOf(finding: Finding, { recording }: Recorded<Prepared>): RunVerdict {
+function verdictOf(finding: Finding, { prepared, recording }: Recorded<Prepared>): RunVerdict {
   const { exceeded, playedPlan, destroyed = [] } = recording;
   const common = { verdict: finding.verdict, ...(exceeded !== undefined && { exceeded }) };
   if (finding.verdict === "valid") return common;
   if (finding.verdict === "unknown") return { ...common, unknown: finding.sentence, unknownCode: finding.code };
-  const { violation } = finding;
+  const violation = maskedViolation(finding.violation, prepared.mask);
   const finalRequests = recording.history.filter(
     ({ id, client, invokedAtUs }) => isSentAfterHeal(id, client) && invokedAtUs < violation.atUs,
   ).length;

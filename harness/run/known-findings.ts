@@ -4,8 +4,10 @@ import { type Finding, type Violation, valid } from "../check/checkers/checker.t
 import { violationOf } from "../check/checkers/invariants.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import { findingIdOf, isAmong } from "../sim/model/finding-id.ts";
+import type { Mask } from "../text/secrets.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { isAfterLoss, plainSymptom, symptomOf, withoutLoss } from "./failure/symptom.ts";
+import { maskedViolation } from "./masked-violation.ts";
 
 /** A violation that has not decided the verdict of its run. */
 export interface KnownViolation {
@@ -34,12 +36,14 @@ export class KnownViolations {
   readonly all: KnownViolation[] = [];
   private readonly scenario: Scenario;
   private readonly recording: Recording;
+  private readonly mask: Mask | undefined;
 
-  constructor(scenario: Scenario, recording: Recording) {
+  constructor(scenario: Scenario, recording: Recording, mask?: Mask) {
+    this.mask = mask;
     this.scenario = scenario;
     this.recording = recording;
     for (const stop of recording.knownStops ?? []) {
-      const violation = violationOf("invariant", stop);
+      const violation = maskedViolation(violationOf("invariant", stop), mask);
       this.all.push({ violation, symptom: symptomOf(violation, undefined, recording) });
     }
   }
@@ -53,12 +57,13 @@ export class KnownViolations {
   pass(finding: Finding): Finding {
     const { knownFindings, servers } = this.scenario;
     if (knownFindings === undefined || finding.verdict !== "invalid") return finding;
-    const id = findingIdOf(finding.violation, servers);
+    const violation = maskedViolation(finding.violation, this.mask);
+    const id = findingIdOf(violation, servers);
     if (!knownFindings.some(({ check }) => check === id.check)) return finding;
-    const symptom = symptomOf(finding.violation, finding.evidence, this.recording);
+    const symptom = symptomOf(violation, finding.evidence, this.recording);
     const names = [plainSymptom(symptom), ...(isAfterLoss(symptom) ? [] : [withoutLoss])];
     if (!names.some((name) => isAmong(knownFindings, { ...id, symptom: name }))) return finding;
-    this.all.push({ violation: finding.violation, symptom });
+    this.all.push({ violation, symptom });
     return valid;
   }
 }

@@ -16,9 +16,9 @@ import type { SeedPlans } from "./kind.ts";
 import { runKindOf } from "./kinds.ts";
 import type { DryRuns } from "./plans.ts";
 import type { Prepared } from "./prepared.ts";
+import { secretsOf, withSecrets } from "./secrets.ts";
 import { scenarioOfSeed } from "./seeds.ts";
 import { withBuiltInMaintenance } from "./servers/built-in-maintenance.ts";
-import { withSecrets } from "./servers/secrets.ts";
 
 export type { DryRuns };
 
@@ -58,6 +58,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     world,
     kind,
     documents: catalogue.documents,
+    mask: (text) => secretsOf(scenario, catalogue).all.mask(text),
     checkers,
     assess,
     plan: (seed) => plans.plan(seed),

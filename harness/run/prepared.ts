@@ -4,6 +4,7 @@ import type { Assessment } from "../alerts/monitoring/assess.ts";
 import type { Checker } from "../check/checkers/checker.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import { promiseName } from "../check/invariants/promise.ts";
+import type { Mask } from "../text/secrets.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Setup, System, World } from "../worlds/world.ts";
 import type { Kind, SeedPlans } from "./kind.ts";
@@ -20,6 +21,8 @@ export interface Prepared extends Setup, SeedPlans {
   readonly checkers: readonly Checker[];
   /** With `observe`: how the alerts of a run fared. */
   readonly assess?: ((recording: Recording) => Assessment | undefined) | undefined;
+  /** Hides the secrets that are known so far. */
+  readonly mask?: Mask;
   /** The files of data that its workload names, by their paths. */
   readonly documents?: Readonly<Record<string, unknown>> | undefined;
 }

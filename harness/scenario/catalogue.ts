@@ -2,6 +2,7 @@
 
 import type { Cluster, Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol } from "../protocol.ts";
+import type { Variables } from "../text/credentials.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { simulated } from "../worlds/simulated.ts";
@@ -18,6 +19,8 @@ export interface Catalogue {
   readonly documents?: Readonly<Record<string, unknown>>;
   /** Where the user's own modules come from, when there are any. */
   readonly own?: OwnFiles;
+  /** The credentials in the environment of this process, which the user's modules may read. No result may show them. */
+  readonly secrets?: readonly Variables[];
   /** Reads a file, such as one of rules, by the path that a scenario file writes. It returns a sentence if it cannot. */
   readonly readBeside?: (scenarioFile: string, written: string) => { readonly name: string; readonly text: string } | string;
 }

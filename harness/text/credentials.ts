@@ -1,30 +1,31 @@
-/** Finds passwords by the name of their setting, or by their place in a file. */
+/** Finds the credentials among settings, by their names or by their place in a command line, a script or a configuration file. */
 
-const passwordName = /(?:PASS(?:WORD|WD|PHRASE)?|PWD|_PW|SECRET|TOKEN|AUTH|COOKIE|CREDENTIAL)S?$/;
-const keyName = /(?:SECRET|ACCESS|API|AUTH|PRIVATE|ENCRYPTION|SIGNING|MASTER|SHARED|LICENSE)_?KEYS?$/;
-/** These name a Secret or a server. */
-const otherName = /EXISTING|PULL_?SECRET|(?:PROXY|CGI|SGI|GRPC)_PASS$|BYPASS$/;
+import { namesCredential, variableNameFor } from "./credential-names.ts";
 
-/** Whether a setting holds a credential: `ADMIN_PASSWORD`, `auth.secretKey`, `passwords.anna`. */
-export function namesCredential(name: string): boolean {
-  const plain = name.toUpperCase().replace(/\W/g, "_");
-  const owner = plain.replace(/_(?:\d+|VALUE)$|(?<=PASSWORDS|TOKENS)_.*/, "");
-  return !otherName.test(owner) && (passwordName.test(owner) || keyName.test(owner));
-}
+/** Values by name, as in a .env file. */
+export type Variables = Readonly<Record<string, string>>;
 
-const value = String.raw`(?:"(?<double>[^"]+)"|'(?<single>[^']+)'|(?<bare>[^\s"',;]+))`;
+const value = String.raw`(?:"(?<double>(?:[^"\\]|\\.)+)"|'(?<single>[^']+)'|(?<bare>[^\s"',;]+))`;
 const name = String.raw`(?<name>[\w.-]+)`;
 const pattern = (source: string): RegExp => new RegExp(source, "gi");
 
 /** Where a line has a credential. A match with a `name` counts only if that names one. */
 const places: readonly RegExp[] = [
   // Assignments may be nested, so these two consume only the name.
-  String.raw`(?<![\w.$-])${name}(?=["']?\s*=\s*${value})`,
+  String.raw`(?<![\w.$?&-])${name}(?=["']?\s*=\s*${value})`,
+  String.raw`[?&]${name}(?==(?<bare>[^\s"'&#]+))`,
   String.raw`(?<![\w.$-])${name}(?=(?:["']\s*:\s*|:\s+)${value}\s*(?:$|[,;}#]))`,
-  // A directive, an option, and an element of XML.
+  // A directive, an option, an option in a list, and an element of XML.
   String.raw`^${name}\s+${value}\s*(?:$|[;#])`,
   String.raw`(?<!\S)--${name}(?=\s+${value})`,
+  String.raw`["']--${name}(?=["'],\s*${value})`,
   `<${name}>(?<bare>[^<]+)</`,
+  // The options of curl, redis-cli and mysql.
+  String.raw`\s(?:-u|--user)[\s=]+["']?[\w.@-]+:(?<bare>[^\s"']+)`,
+  String.raw`\b(?:redis|valkey)-cli\s.{0,200}?(?<=\s)-a\s+${value}`,
+  String.raw`\b(?:mysql|mariadb)[\w-]*\s.{0,200}?(?<=\s)-p${value}`,
+  // A header.
+  String.raw`\bauthorization["']?:\s*["']?(?:bearer|basic|token)\s+(?<bare>[^\s"']+)`,
   // A URL.
   String.raw`://[^\s:/@]*:(?<bare>[^\s@/]+)@`,
   // A long user without a password is a key, as in the DSN of Sentry.
@@ -44,13 +45,23 @@ const places: readonly RegExp[] = [
 /** "user:password", which elsewhere than in a secret file is more often an image or an address. */
 const pair = pattern(String.raw`^[\w.@-]+:(?!//|\d+(?:$|[,/:]))(?<bare>\S+)$`);
 
-/** A variable, a template, an option, a path, a URL or a call. */
-const reference = /^(?:\$[{(]|\$\w+$|\{\{|`|<.*>$|--|\.{0,2}\/[a-z/][\w./-]*$|\w+:\/\/|[\w.]+[([]$)/i;
+/** A variable, a template, a placeholder or a path. */
+const reference =
+  /^(?:\$\{.*\}|\$\(.*\)|\$(?:[A-Z_]+\d?|[a-z_]+)|\{\{.*\}\}|\{\w+\.\w+\}|<[\w -]+>|[.~]{0,2}\/[a-z/][a-z\d_./-]*)$/;
+/** Without quotes, a value ends at the first space. So this is the beginning of an expression, the next option, or a call. */
+const expression = /^(?:\$[{(]|\{\{|`|--|[\w.]+[([]$)/;
 const mode = /^(?:true|false|none|null|enabled|disabled|required|trust|scram-sha-256)$/i;
 
 /** Whether the value of a setting can be a password itself. Fewer characters would match any text. */
-export function mayBePassword(text: string): boolean {
+function mayBePassword(text: string): boolean {
   return text.length >= 4 && !reference.test(text) && !mode.test(text);
+}
+
+/** Whether this setting holds a credential as its whole value. The name `key` alone more often belongs to a map, so its value must look generated. */
+export function isCredential(name: string, text: string): boolean {
+  if (!namesCredential(name) || !mayBePassword(text)) return false;
+  if (/^\w+:\/\//.test(text)) return /hook/i.test(name);
+  return !/(?:^|\.)keys?$/.test(name) || (text.length >= 12 && /[a-z][A-Z\d].*[a-z\d]|\d[a-z]/.test(text));
 }
 
 function linesOf(text: string): string[] {
@@ -60,17 +71,71 @@ function linesOf(text: string): string[] {
   return lines.filter((line) => !line.startsWith("#"));
 }
 
-function valuesAt(patterns: readonly RegExp[], line: string): string[] {
+/** A credential with the name under which reports show it. */
+type Found = readonly [name: string, value: string];
+
+function foundAt(patterns: readonly RegExp[], line: string, needsQuotes = false): Found[] {
   const matches = patterns.flatMap((one) => [...line.matchAll(one)]);
-  return matches.flatMap(({ groups }) => {
+  return matches.flatMap(({ groups }): Found[] => {
     const { name: setting, double, single, bare } = groups!;
-    return setting === undefined || namesCredential(setting) ? (double ?? single ?? bare)! : [];
+    if (bare !== undefined && (expression.test(bare) || (needsQuotes && setting !== undefined))) return [];
+    const text = (double?.replace(/\\(["\\])/g, "$1") ?? single ?? bare)!;
+    return isCredential(setting ?? "PASSWORD", text) ? [[variableNameFor(setting ?? "PASSWORD"), text]] : [];
   });
 }
 
+/** Each value once, under its first name. */
+function asVariables(found: readonly Found[]): Variables[] {
+  const names = new Map<string, string>();
+  for (const [name, text] of found) if (!names.has(text)) names.set(text, name);
+  return [...names].map(([text, name]) => ({ [name]: text }));
+}
+
+const foundIn = (text: string, needsQuotes = false): Found[] =>
+  linesOf(text).flatMap((line) => foundAt(places, line, needsQuotes));
+
 /** The credentials in a configuration, a script or a command line. */
-export function credentialsIn(text: string): string[] {
-  return linesOf(text).flatMap((line) => valuesAt(places, line).filter(mayBePassword));
+export function credentialsIn(text: string): Variables[] {
+  return asVariables(foundIn(text));
+}
+
+/** The credentials in source code, where only a quoted text is a value. */
+export function credentialsInCode(text: string): Variables[] {
+  return asVariables(foundIn(text, true));
+}
+
+/** The credentials among the words of a command. A word with spaces stays one value. */
+export function credentialsInArguments(words: readonly string[]): Variables[] {
+  const whole = words.flatMap((word, i): Found[] => {
+    const [, name, text = words[i + 1] ?? ""] = /^--?([\w.-]{2,})(?:=(.*))?$/s.exec(word) ?? [];
+    return name !== undefined && isCredential(name, text) && !/^(?:--|-[a-z]$)/i.test(text)
+      ? [[variableNameFor(name), text]]
+      : [];
+  });
+  return asVariables([...whole, ...foundIn(words.join(" "))]);
+}
+
+/** The credentials among variables or settings: those that are named like one, and those inside the other values, such as the password of a URL. */
+export function credentialsAmong(settings: Iterable<readonly [name: string, value: unknown]>): Variables[] {
+  const found = [...settings].flatMap(([setting, given]): Found[] => {
+    if (typeof given !== "string" && typeof given !== "number") return [];
+    const [name, text] = [/^\w+$/.test(setting) ? setting : variableNameFor(setting), String(given).trim()];
+    const isWhole = isCredential(setting, text);
+    const inside =
+      namesCredential(setting) && text.includes("\n") ? credentialsInSecret(text).map((one) => ["PASSWORD", one]) : foundIn(text);
+    const parts = inside.map(([inner, part]): Found => [inner === "PASSWORD" ? `${name}_PASSWORD` : inner!, part!]);
+    // Of a file with several settings, only the credentials are secret. A key in PEM is secret as a whole.
+    return isWhole && (!text.includes("\n") || text.includes("PRIVATE KEY")) ? [[name, text], ...parts] : parts;
+  });
+  return asVariables(found);
+}
+
+/** The credentials in nested settings, such as those of a workload. A list of texts may be a command line. */
+export function credentialsInData(data: unknown, name = ""): Variables[] {
+  if (typeof data !== "object" || data === null) return credentialsAmong([[name, data]]);
+  if (!Array.isArray(data)) return Object.entries(data).flatMap(([key, inner]) => credentialsInData(inner, key));
+  const words = data.every((item) => typeof item === "string") ? credentialsInArguments(data) : [];
+  return [...words, ...data.flatMap((item) => credentialsInData(item, name))];
 }
 
 /** The long words that mix cases, or letters and digits. The names of settings are left out. */
@@ -81,6 +146,7 @@ function unusualWordsIn(line: string): string[] {
 
 /** The credentials in a file that is known to be secret, so that weaker signs count too. */
 export function credentialsInSecret(text: string): string[] {
-  const others = linesOf(text).flatMap((line) => [...valuesAt([pair], line), ...unusualWordsIn(line)]);
-  return [...new Set([...credentialsIn(text), ...others.filter(mayBePassword)])];
+  const paired = linesOf(text).flatMap((line) => foundAt([pair], line));
+  const unusual = linesOf(text).flatMap(unusualWordsIn);
+  return [...new Set([...[...foundIn(text), ...paired].map(([, found]) => found), ...unusual])];
 }

@@ -1,5 +1,8 @@
+import { inspect } from "node:util";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { forReaders, isGivenAsCredential, Secrets, withNames } from "./secrets.ts";
+import { Secrets, withNames } from "./secrets.ts";
+import { leaksIn, secretArbitrary } from "./testing/leaks.ts";
 
 const key = 'k3y "with"/odd+signs-0123456789';
 const secrets = new Secrets([{ KEY: key, URL: "postgres://shop:hunter2@db/shop" }, { KEY: "another-value" }]);
@@ -74,21 +77,65 @@ describe("a password that is a short number", () => {
   ])("is masked in %j", (text) => expect(mask(text)).toBe(text.replace("1234", () => "$PASSWORD")));
 });
 
-it("shows readers a value that is a public name, unless it is a credential somewhere", () => {
-  const files = [{ DB: "postgres", HOST: "database", ROOT_PASSWORD: "database", LOGIN: "frontend", OTHER: "unlisted" }];
-  const { mask } = new Secrets([...files, { URL: "x://u:frontend@h" }], undefined, ["postgres", "database", "frontend"]);
-  const text = "/var/lib/postgresql database frontend unlisted";
-  expect(forReaders(mask)(text)).toBe("/var/lib/postgresql $HOST $LOGIN $OTHER");
-  expect(mask(text)).toBe("/var/lib/$DBql $HOST $LOGIN $OTHER");
+describe("an ordinary value", () => {
+  const variables = { POSTGRES_PASSWORD: "postgres", ROOT_PASSWORD: "warehouse", DB_PASS: "time", URL: "http://localhost:3000" };
+  const { mask, distinctive } = new Secrets([variables, { NODE_ENV: "production" }], { names: ["warehouse-db"] });
+
+  it.each([
+    "/var/lib/postgresql/data",
+    "postgres",
+    'role "postgres" does not exist',
+    "the password of postgres is wrong",
+    "postgres@db",
+    "warehouse-db exits after some time",
+    "password timeout",
+    "production listens on http://localhost:3000",
+  ])("stays in %s", (text) => expect(mask(text)).toBe(text));
+
+  it.each([
+    ["postgres://postgres:postgres@db", "postgres://postgres:$POSTGRES_PASSWORD@db"],
+    ['{"password":"warehouse"}', '{"password":"$ROOT_PASSWORD"}'],
+    ["redis-cli -a warehouse", "redis-cli -a $ROOT_PASSWORD"],
+    ["identified by 'time'", "identified by '$DB_PASS'"],
+  ])("is masked in %s", (text, masked) => expect(mask(text)).toBe(masked));
+
+  it("is not masked in formatted files", () => expect(distinctive).toEqual([]));
+
+  it("is no name if it looks generated", () => {
+    expect(new Secrets([{ HOOK: "k3x9q7w2z" }], { names: ["POST /hooks/k3x9q7w2z"] }).mask("/hooks/k3x9q7w2z")).toBe(
+      "/hooks/$HOOK",
+    );
+  });
 });
 
-it.each([
-  ['"NEO4J_AUTH": "neo4j/warehouse"', true],
-  ["etcdctl --user root:warehouse", true],
-  ["redis-cli -a warehouse", true],
-  ['"DB_HOST": "warehouse"', false],
-])("tells whether %s has a name as a credential", (settings, expected) => {
-  expect(isGivenAsCredential("warehouse", settings)).toBe(expected);
+describe("any secret", () => {
+  const spellings: Record<string, (secret: string) => string> = {
+    hex: (secret) => Buffer.from(secret).toString("hex"),
+    base64url: (secret) => Buffer.from(`a${secret}`).toString("base64url"),
+    "UTF-16": (secret) => Buffer.from(secret, "utf16le").toString("latin1"),
+    "an inspected text": (secret) => inspect({ secret }),
+    "an inspected Buffer": (secret) => inspect(Buffer.from(secret)),
+    "an inspected Uint8Array": (secret) => inspect(new TextEncoder().encode(secret)),
+    "a Uint8Array in JSON": (secret) => JSON.stringify(JSON.stringify(new TextEncoder().encode(`{"key":"${secret}"}`))),
+    "a Buffer in JSON": (secret) => JSON.stringify(Buffer.from(secret)),
+    "a slice of Go": (secret) => `[${[...Buffer.from(secret)].join(" ")}]`,
+    SQL: (secret) => `'${secret.replaceAll("'", "''")}'`,
+    "a shell word": (secret) => `'${secret.replaceAll("'", "'\\''")}'`,
+    "a URL inside a URL": (secret) => encodeURIComponent(encodeURIComponent(secret)),
+  };
+
+  it.each(Object.entries(spellings))("cannot be read from %s", (_, spell) => {
+    fc.assert(
+      fc.property(secretArbitrary, (secret) => {
+        const text = `before ${spell(secret)} after`;
+        expect(leaksIn(text, secret)).not.toEqual([]);
+        const masked = new Secrets([{ API_KEY: secret }]).mask(text);
+        expect(leaksIn(masked, secret)).toEqual([]);
+        expect(masked).toMatch(/^before .*\$API_KEY.* after$/s);
+      }),
+      { seed: 1, numRuns: 30 },
+    );
+  });
 });
 
 it("restores a name that contains a secret, but no secret", () => {

@@ -18,8 +18,8 @@ import type { CampaignTotals } from "../totals.ts";
 import type { Rule } from "./rule.ts";
 
 export const missedGoals: Rule = ({ scenario, world }, totals) => {
-  // The message of an assertion is counted with its secrets masked, and those may be common words such as "postgres".
-  const secrets = new Secrets(world.secrets ?? []);
+  // The message of an assertion is counted with its secrets masked.
+  const secrets = new Secrets(world.secrets ?? [], { names: world.publicNames });
   const missed = scenario.reach.filter((goal) => !totals.goals.get(goal) && !totals.goals.get(secrets.mask(goal)));
   if (missed.length === 0) return undefined;
   const goals = `${missed.length === 1 ? "goal" : "goals"} ${missed.map((goal) => `"${goal}"`).join(" and ")}`;

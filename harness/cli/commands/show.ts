@@ -4,8 +4,9 @@ import { Option } from "commander";
 import { ThisThread } from "../../campaign/executors/this-thread.ts";
 import { readText } from "../../project/load.ts";
 import { rootSeed } from "../../run/seeds.ts";
-import { asExplicit, fullName, type StrategyName, writeCase, writeExplicit } from "../../scenario/index.ts";
+import { asExplicit, fullName, type StrategyName, writeCase } from "../../scenario/index.ts";
 import type { Add } from "../command.ts";
+import { counterexampleText } from "../counterexample-text.ts";
 import { loadToRead, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, strategyOption, usualSeed, withStrategy } from "../options.ts";
 import { exit } from "../terminal.ts";
@@ -49,6 +50,6 @@ async function show(what: string, flags: ShowFlags): Promise<number> {
   // A reactive search chooses its faults and operations during the run.
   if (plan.reactive !== undefined) ({ plan } = await executor.submit({ kind: "trace", scenario, seed, seeksNearest: false }));
   const explicit = asExplicit(scenario, rootSeed(scenario, seed), plan, catalogue);
-  process.stdout.write(writeExplicit(explicit, catalogue, [`${fullName(scenario)}, seed ${seed}`]));
+  process.stdout.write(counterexampleText(explicit, catalogue, [`${fullName(scenario)}, seed ${seed}`]));
   return exit.asExpected;
 }

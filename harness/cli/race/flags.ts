@@ -1,4 +1,4 @@
-/** The values of the flags that say how a test suite is run. A race file stores them as they were typed. */
+/** The values of the flags that say how a test suite is run. A race file stores them as they were typed, apart from credentials. */
 
 import { didYouMean } from "../../text/suggest.ts";
 import { type DatabaseKind, databaseKinds, type SuiteOptions } from "../../web/test-suites/result.ts";

@@ -20,6 +20,7 @@ import { raceSetting } from "./outcome.ts";
 import { readSavedRaces } from "./race-file.ts";
 import { RaceReports, type ReportFlags, withMissedRaces } from "./reports.ts";
 import { runTests } from "./run-tests.ts";
+import { RaceSecrets } from "./secrets.ts";
 import { removeShardFile, writeShardFile } from "./shards.ts";
 
 interface RaceFlags extends ReportFlags {
@@ -110,8 +111,10 @@ function invocationOf(command: readonly string[], flags: RaceFlags): Invocation 
   return { command, setup, start, hosts, env, skip, ignore, failOn };
 }
 
-async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
+async function race(typed: Invocation, flags: RaceFlags): Promise<number> {
   checkPlatform();
+  const secrets = new RaceSecrets(typed);
+  const invocation = secrets.stored;
   const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
   const consent = await chooseIsolation(invocation);
   const reports = new RaceReports(flags);
@@ -122,7 +125,7 @@ async function race(invocation: Invocation, flags: RaceFlags): Promise<number> {
   reports.note(`running ${commandLineOf(invocation)}, with its output in ${log}`);
   const bail = flags.bail === true ? bailOf(reports.baselineEntries) : undefined;
   const search = { saved: saved.map((one) => one.race), isReplay: false, timeMs: flags.time, bail, shard, consent };
-  const { result, wallMs } = await runTests(invocation, search, log);
+  const { result, wallMs } = await runTests(typed, secrets, search, log);
   if (shard === undefined) return reports.write(invocation, withMissedRaces(result, saved), wallMs, log);
   writeShardFile(logs, { shard, invocation, result, wallMs });
   const note = `this is shard ${shard.index} of ${shard.of}; \`seedquake merge\` gives the verdict of all shards`;

@@ -14,6 +14,7 @@ import { checkPlatform, chooseIsolation } from "./isolation.ts";
 import { exitStatusOf, raceSetting } from "./outcome.ts";
 import { readRaceFile, saveRace } from "./race-file.ts";
 import { runTests } from "./run-tests.ts";
+import { RaceSecrets, withSecretValues } from "./secrets.ts";
 import { failingFindings, summaryOf, testName } from "./summary.ts";
 
 /** `flags`: those of `replay`. */
@@ -30,13 +31,17 @@ export async function replayRace(file: string, flags: { readonly out: string; re
       `--save ${save}: expected a name of letters, digits, dots and dashes, such as issue-521`,
       "option-value",
     );
-  const { race, ...invocation } = readRaceFile(file);
+  const { race, ...stored } = readRaceFile(file);
+  const typed = withSecretValues(stored, file);
+  const secrets = new RaceSecrets(typed);
+  // A file of an earlier release has the values themselves.
+  const invocation = JSON.stringify(stored).includes("{{secret:") ? stored : secrets.stored;
   const consent = await chooseIsolation(invocation);
   ensureWritable(folder);
   const setting = raceSetting(folder);
   const log = inFolder(folderToWrite(setting.out, ["logs"]), "tests.replay.log");
   out(visible(`racing ${race.route} in ${testName(race.test)}, with ${commandLineOf(invocation)}`));
-  const { result: whole, wallMs } = await runTests(invocation, { saved: [race], isReplay: true, consent }, log);
+  const { result: whole, wallMs } = await runTests(typed, secrets, { saved: [race], isReplay: true, consent }, log);
   // The other routes were left out on purpose.
   const operations = whole.coverage.operations.filter(({ name }) => name === race.route || name === race.partner?.route);
   const result = { ...whole, uncalled: undefined, coverage: { ...whole.coverage, operations } };

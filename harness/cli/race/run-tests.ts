@@ -12,6 +12,7 @@ import { catchInterrupts } from "../run/interrupts.ts";
 import { Status } from "../run/status.ts";
 import { complain } from "../terminal.ts";
 import { type Invocation, suiteOptionsOf } from "./flags.ts";
+import { maskingLines, type RaceSecrets } from "./secrets.ts";
 import { fails } from "./summary.ts";
 
 const logEveryMs = 30_000;
@@ -25,9 +26,22 @@ function hasStartScript(): boolean {
   }
 }
 
-/** `log`: the file for the output of the tests, which is replaced. */
+function appendingTo(log: string): (text: string) => void {
+  let hasLog = true;
+  return (text) => {
+    try {
+      if (hasLog) appendFileSync(log, text);
+    } catch (error) {
+      hasLog = false;
+      complain(`${log} is incomplete: ${(error as Error).message}`);
+    }
+  };
+}
+
+/** Its result and its output have no secrets. `invocation` has its real values. `log`: the file for the output of the tests, which is replaced. */
 export async function runTests(
   invocation: Invocation,
+  secrets: RaceSecrets,
   search: Pick<RaceOptions, "saved" | "isReplay" | "timeMs" | "bail" | "shard" | "consent">,
   log: string,
 ): Promise<{ readonly result: SuiteResult; readonly wallMs: number }> {
@@ -37,24 +51,18 @@ export async function runTests(
     ...suiteOptionsOf(invocation),
     start,
     ...search,
+    saved: search.saved.map((race) => secrets.resolveRace(race)),
     folder: process.cwd(),
   };
   // The number of tests is unknown until they end, so there is no bar.
   const [status, abort, beganMs] = [new Status("{what}"), new AbortController(), performance.now()];
   let latest = "waiting for the first test";
-  let hasLog = true;
+  const output = maskingLines(secrets.mask, appendingTo(log));
   const announced: SuiteFinding[] = [];
   const listener: SuiteListener = {
-    output(text) {
-      try {
-        if (hasLog) appendFileSync(log, text);
-      } catch (error) {
-        hasLog = false;
-        complain(`${log} is incomplete: ${(error as Error).message}`);
-      }
-    },
+    output: output.add,
     progress({ tests, attempts, current }) {
-      latest = `${countOf(tests, "test")} finished, ${countOf(attempts, "attempt")} so far${current ? `; racing ${visible(current)}` : ""}`;
+      latest = `${countOf(tests, "test")} finished, ${countOf(attempts, "attempt")} so far${current ? `; racing ${visible(secrets.mask(current))}` : ""}`;
       status.show("", 0, 1, undefined, () => latest);
     },
     finding(finding) {
@@ -62,7 +70,7 @@ export async function runTests(
       if (groupByCause([...announced, finding], (one) => one).length === announced.length) return;
       announced.push(finding);
       status.clear();
-      complain(`found: ${visible(finding.violation.sentence)}`);
+      complain(`found: ${visible(secrets.maskFinding(finding).violation.sentence)}`);
     },
   };
   const timer = setInterval(() => {
@@ -70,8 +78,9 @@ export async function runTests(
   }, logEveryMs).unref();
   const interrupts = catchInterrupts("stopping the tests and writing the reports", () => abort.abort());
   try {
-    return { result: await raceTests(options, listener, abort.signal), wallMs: performance.now() - beganMs };
+    return { result: secrets.maskResult(await raceTests(options, listener, abort.signal)), wallMs: performance.now() - beganMs };
   } finally {
+    output.end();
     clearInterval(timer);
     status.clear();
     interrupts.release();

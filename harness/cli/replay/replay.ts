@@ -22,9 +22,9 @@ import type { FailureAnalysis } from "../../run/failure/analysis.ts";
 import { isUnfinished, withoutTrace } from "../../run/failure/unfinished.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
+import { withSecrets } from "../../run/secrets.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { changesNote, changesSince, describeSearch, whyUnsearched } from "../../run/servers/failure/nearby.ts";
-import { withSecrets } from "../../run/servers/secrets.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import {
   asExplicit,

@@ -25,7 +25,7 @@ import type { CampaignOptions } from "../../campaign/options.ts";
 import { readText } from "../../project/load.ts";
 import { updateFile } from "../../project/write-file.ts";
 import { causesOf, qualifiedCheck } from "../../run/failure/identity.ts";
-import { secretsOf } from "../../run/servers/secrets.ts";
+import { secretsOf } from "../../run/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";
@@ -113,11 +113,11 @@ export class BaselineGate {
 
   /** Masks the passwords that older entries quote, as they are masked in this campaign's failures. */
   private maskEntries({ scenario, failures }: Campaign, catalogue: Catalogue): void {
-    const { mask } = secretsOf(scenario, catalogue);
+    const secrets = secretsOf(scenario, catalogue).all;
     const found = failures.flatMap(({ violation }) => causesOf(violation));
     this.entries = this.entries.map((entry) => {
       if (entry.scenario !== fullName(scenario) || entry.cause === undefined) return entry;
-      const cause = entry.cause.map((known) => currentCause(known, found, mask));
+      const cause = entry.cause.map((known) => currentCause(known, found, secrets));
       // The signature of an assertion has its message.
       const signature = entry.signature?.replace(entry.cause[0]!, () => cause[0]!);
       return { ...entry, cause, signature };

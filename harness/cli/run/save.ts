@@ -10,11 +10,12 @@ import { folderName } from "../../report/index.ts";
 import { chosenCheck, longestDurations, recordOf, withStableCrashPoints } from "../../run/failure/regression.ts";
 import type { TracedRun, Violation } from "../../run/run.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
-import { type Catalogue, flow, fullName, type Scenario, withRegression, writeExplicit } from "../../scenario/index.ts";
+import { type Catalogue, flow, fullName, type Scenario, withRegression } from "../../scenario/index.ts";
 import type { FailureRecord } from "../../scenario/saved-runs.ts";
 import { withViolatedCheck } from "../../scenario/stored/edition.ts";
 import { readSuite, usualAround } from "../../scenario/suite.ts";
 import { formatUs } from "../../text/units.ts";
+import { counterexampleText } from "../counterexample-text.ts";
 import { UsageError } from "../usage.ts";
 import type { BaselineGate } from "./baseline.ts";
 
@@ -99,7 +100,7 @@ export function saveRegression(
   const comment = [`${violation.check} was violated: ${violation.sentence}`];
   const saved = withViolatedCheck(withStableCrashPoints(explicit, trace, catalogue), violation.check);
   updateFile(file, (existing) => {
-    if (existing === undefined) return writeExplicit(saved, catalogue, comment, (path) => pathFrom(file, path));
+    if (existing === undefined) return counterexampleText(saved, catalogue, comment, (path) => pathFrom(file, path));
     throw new UsageError(`--save ${name}: ${file} already exists; choose another name, or delete the file`, "nothing-to-save");
   });
   const record = given ?? recordOf(origin, explicit, violation, catalogue);

@@ -7,7 +7,8 @@ import type { Variables } from "../../text/secrets.ts";
 import type { ResultCache } from "../../worlds/servers/world.ts";
 import { type PlainTarget, targetVariable } from "../clients/attach.ts";
 import type { App } from "../common/define.ts";
-import { maskOf, readEnvFile } from "../common/env-files.ts";
+import { readEnvFile } from "../common/env-files.ts";
+import { RunMask } from "../common/run-secrets.ts";
 import type { Platform } from "../containers/common/platform.ts";
 import { home, usualFolders } from "../machine/disk/folders.ts";
 import { decodeFiles, type Image, makeImage, type StartFiles } from "../machine/disk/image.ts";
@@ -37,8 +38,11 @@ export class BundledApp {
   readonly hasExecutables: boolean;
   readonly hasContainers: boolean;
   readonly platform: Platform | undefined;
-  /** The variables of each .env file. */
+  /** The secrets that are known before any run: the variables of each .env file, and the credentials of its platform and of `connect`. */
   readonly secrets: readonly Variables[];
+  /** The names that reports show anyway. */
+  readonly publicNames: readonly string[];
+  readonly runMask: RunMask;
   private readonly target: PlainTarget | undefined;
   readonly discovery = new Discovery();
   /** The options that all its machines have. */
@@ -71,11 +75,13 @@ export class BundledApp {
       ...(connection?.secrets ?? []),
       ...keys,
     ];
+    this.publicNames = [...roles.map(({ name }) => name), ...(this.platform?.publicNames ?? [])];
+    this.runMask = new RunMask(this.secrets, this.publicNames);
     this.machineOptions = {
       discovery: this.discovery,
       hosts,
       roles: roles.map(({ name }) => name),
-      mask: maskOf(this.secrets, this.platform?.publicNames),
+      mask: this.runMask.mask,
       addressing: this.platform?.addressing,
     };
   }

@@ -8,6 +8,7 @@ import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-clie
 import { causes, explain } from "../common/client-errors.ts";
 import type { App, Asked, Operation, RunInfo } from "../common/define.ts";
 import { AppClient } from "../common/operate.ts";
+import { learnFromHttp } from "../common/run-secrets.ts";
 import { activity, remark } from "../machine/activity.ts";
 import { Machine } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
@@ -199,8 +200,9 @@ export class ClientMachine extends Machine<NodeProcess> {
       session,
       run: this.runInfo,
       isFinal: this.phases?.isFinal(request),
-      // Only built-in clients use it.
-      warn: (text: string) => remark("warning", (this.mask?.forReaders ?? this.mask)?.(text) ?? text),
+      // Only built-in clients use these two.
+      warn: (text: string) => remark("warning", this.mask?.(text) ?? text),
+      onHttpMessage: learnFromHttp,
     };
     const { writes } = this.tcp;
     const failed = (error: unknown): void => {

@@ -5,6 +5,7 @@ import { likelyLeaderName } from "../../sim/servers/likely-leader.ts";
 import { canDrain } from "../../sim/tasks/drain.ts";
 import { programsIn, type System, type World } from "../../worlds/world.ts";
 import { selectorOf } from "../common/facts.ts";
+import { learnedSecrets } from "../common/run-secrets.ts";
 import { likelyLeaderOfServers } from "../machine/network/likely-leader.ts";
 import { starts } from "../machine/restart-invariant.ts";
 import { scanProject } from "../nodejs/coverage/scan.ts";
@@ -53,7 +54,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
 function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World {
   const world = worldOfApp({
     root: app.root,
-    mask: app.machineOptions.mask,
+    secrets: app.runMask,
     hasContainers: app.hasContainers,
     // A simulated service has one address, and fails over by itself.
     hasStatus: app.hosted.hasStatus === true || (app.hosted.connect?.hasStatus === true && !("service" in app.hosted.roles[0]!)),
@@ -73,7 +74,8 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     volatileRoles: app.hosted.volatileRoles,
     serviceRoles: Object.keys(roles.services),
     secrets: app.secrets,
-    publicNames: app.platform?.publicNames,
+    learnedSecrets,
+    publicNames: app.publicNames,
     compareVersions: (old, _workload, context) => compareReleases(old, roles, context),
     jobRoles: app.hosted.roles.flatMap((role) => ("isJob" in role ? role.name : [])),
   };

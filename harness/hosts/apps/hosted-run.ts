@@ -339,10 +339,7 @@ export class HostedRun {
   private describe({ cluster }: Simulation): void {
     if (cluster.stop !== undefined || (this.app?.waits === true && this.readyAtUs === undefined)) return;
     this.isDescribing = true;
-    const healthy = this.recovery!.describe(
-      () => this.mark("idle", cluster),
-      this.hosting?.mask?.forReaders ?? this.hosting?.mask,
-    );
+    const healthy = this.recovery!.describe(() => this.mark("idle", cluster), this.hosting?.secrets.mask);
     const statuses = cluster.stop === undefined ? this.status?.describe() : undefined;
     this.healthy = healthy && { ...healthy, ...(statuses && { statuses }) };
     this.isDescribing = false;
@@ -393,7 +390,7 @@ export class HostedRun {
     const brokenSetUp = diagnosis?.explain(
       { ...recording, ...(this.healthy && { healthy: this.healthy }) },
       readyAtUs !== undefined,
-      hosting?.mask?.forReaders ?? hosting?.mask,
+      hosting?.secrets.mask,
     );
     const costs =
       this.purpose.kind === "measure" && costsOf(this.marks, this.setup.scenario.servers.length, this.recovery?.skippedQuietUs);

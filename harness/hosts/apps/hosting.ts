@@ -5,7 +5,7 @@ import type { Cluster } from "../../sim/index.ts";
 import type { CreateMonitor } from "../../worlds/monitored.ts";
 import type { RunChoices } from "../../worlds/scenario.ts";
 import type { Setup } from "../../worlds/world.ts";
-import type { Mask } from "../common/env-files.ts";
+import type { RunMask } from "../common/run-secrets.ts";
 import type { ContainerRun } from "../containers/common/platform.ts";
 import type { CommandRun } from "./commands/command-run.ts";
 import type { Devices } from "./devices/devices.ts";
@@ -42,7 +42,7 @@ export interface Hosting {
   ) => StartedApp;
   /** The real folder of the project. */
   readonly root?: string;
-  readonly mask?: Mask | undefined;
+  readonly secrets: RunMask;
   /** Whether it has Go programs or executables, whose start-up varies by seconds. */
   readonly hasNativePrograms?: boolean;
   readonly hasContainers?: boolean;

@@ -4,7 +4,8 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
 import { countRoundTrips } from "../../worlds/reasons.ts";
 import { appCapabilities, type Setup, type World } from "../../worlds/world.ts";
-import { masked, withoutIssuedSecrets } from "../common/env-files.ts";
+import { learnFromTrace, masked } from "../common/masked-recording.ts";
+import { beginRunSecrets } from "../common/run-secrets.ts";
 import { realRoundTrips } from "../executables/stub/real-process.ts";
 import { reusingProcesses } from "../executables/tape/reuse.ts";
 import { withRemarks } from "../machine/activity.ts";
@@ -60,6 +61,7 @@ export function worldOfApp(hosting?: Hosting): World {
       recording = reusingProcesses(world, options.reuses, () => {
         if (hosted !== undefined) options.onRestart?.();
         recovery = noRecovery;
+        beginRunSecrets();
         hosted = new HostedRun(setup, plan, seed, options, hosting);
         return withRemarks(() => hosted!.run());
       });
@@ -70,11 +72,11 @@ export function worldOfApp(hosting?: Hosting): World {
     return { recording: withWatch(recording, recovery), recovery, followsShortTimeout, hasSkippedWrongly };
   };
   const run: World["run"] = (setup, plan, seed, options) => {
-    const confirmed = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);
-    const recording = setup.scenario.services === undefined ? confirmed : withoutIssuedSecrets(confirmed);
-    if (hosting?.mask === undefined) return recording;
+    const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);
+    if (setup.scenario.services !== undefined) learnFromTrace(recording);
+    if (hosting === undefined || hosting.secrets.isEmpty) return recording;
     const names = setup.scenario.servers.flatMap(({ id, role }) => [id, role]);
-    return masked(recording, hosting.mask, names);
+    return masked(recording, hosting.secrets.mask, names);
   };
   const world: World = {
     ...appCapabilities,

@@ -32,6 +32,8 @@ export interface OwnOperation {
   readonly isFinal?: boolean | undefined;
   /** Adds a warning to the run. */
   readonly warn?: (sentence: string) => void;
+  /** Lets the run mask the cookies and tokens in an HTTP message. */
+  readonly onHttpMessage?: (text: string) => void;
 }
 
 /** The functions that a client adds to an app, with the meaning that they have in `defineApp`. */

@@ -4,9 +4,11 @@ import { fileURLToPath } from "node:url";
 import { policies } from "../../worlds/policy.ts";
 import { forReason } from "../../worlds/reasons.ts";
 import { appCapabilities, programsIn, type System, type World } from "../../worlds/world.ts";
-import { masked, maskOf, readEnvFile } from "../common/env-files.ts";
+import { readEnvFile, readProjectEnvFiles } from "../common/env-files.ts";
 import { selectorOf } from "../common/facts.ts";
 import type { Clients } from "../common/maelstrom/client.ts";
+import { masked } from "../common/masked-recording.ts";
+import { beginRunSecrets, learnedSecrets, RunMask } from "../common/run-secrets.ts";
 import { scanProject } from "../nodejs/coverage/scan.ts";
 import { collectObservations, isObserving } from "../nodejs/diagnostics/observations.ts";
 import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
@@ -101,8 +103,11 @@ export function hostLive(app: LiveApp, folder: string): System {
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
   );
-  const secrets = app.envFiles.map((file) => readEnvFile(file));
-  const mask = maskOf(secrets);
+  const secrets = [...app.envFiles.map((file) => readEnvFile(file)), ...readProjectEnvFiles(root)];
+  const runMask = new RunMask(
+    secrets,
+    roles.map((role) => role.name),
+  );
   const inspection = { services: app.services, timings: { pausesMs: {}, lagsMs: {} } };
   const oldAppOf = (old: System | undefined): LiveApp | undefined => (old?.world as LiveWorld | undefined)?.app;
   const needsGuard =
@@ -119,6 +124,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     // Linux servers get as long as in the simulation.
     settleUs: Object.keys(app.nativeRoles).length > 0 ? 20_000_000 : 10_000_000,
     secrets,
+    learnedSecrets,
     refuses,
     app,
     findStartProblem({ scenario, old, consent }) {
@@ -150,6 +156,7 @@ export function hostLive(app: LiveApp, folder: string): System {
       }
       const observations = isObserving() ? `${kept}observations.jsonl` : undefined;
       const clients: Clients = { workload: setup.workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };
+      beginRunSecrets();
       const recording = runLive(setup, plan, seed, options, {
         confinement,
         system: { ...filesOf(app, isIsolated), observations },
@@ -166,7 +173,7 @@ export function hostLive(app: LiveApp, folder: string): System {
         cluster: (given, remote) => new ProxiedCluster(given, remote),
       });
       if (observations !== undefined) collectObservations(observations);
-      return mask === undefined ? recording : masked(recording, mask);
+      return runMask.isEmpty ? recording : masked(recording, runMask.mask);
     },
   };
   const goals = Object.keys(facts);

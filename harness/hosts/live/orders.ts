@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Latency } from "../../sim/model/fault-target.ts";
 import type { Version } from "../../sim/model/rollout.ts";
+import type { Variables } from "../../text/credentials.ts";
 import type { MigrationOutcome } from "../../worlds/upgrades/rollouts.ts";
 import type { Permit } from "../common/api-client/permits.ts";
 import type { RunInfo } from "../common/define.ts";
@@ -130,6 +131,8 @@ export type NodeNews =
 export type News =
   | NodeNews
   | GateNews
+  /** The credentials that processes have been given since the last news. */
+  | { readonly kind: "secrets"; readonly secrets: readonly Variables[] }
   /** Everything is ready for the first operation. */
   | { readonly kind: "started" }
   | { readonly kind: "migrated"; readonly database: NodeId; readonly outcome: MigrationOutcome }

@@ -6,6 +6,7 @@ import type { Versions } from "../../sim/model/fault-target.ts";
 import type { MigrationOutcome } from "../../worlds/upgrades/rollouts.ts";
 import type { WatchedServer } from "../apps/lifetime/servers.ts";
 import type { RunInfo } from "../common/define.ts";
+import { withSecretsLearned } from "../common/run-secrets.ts";
 import { Channel } from "./channel.ts";
 import type { Confinement } from "./isolation/launch.ts";
 import type { News, NodeNews, Order, RunSpec } from "./orders.ts";
@@ -49,6 +50,7 @@ export class Remote {
   exchange(waitMs: number): readonly News[] {
     const all = this.channel.exchange({ orders: this.orders.splice(0), waitMs });
     for (const news of all) {
+      if (news.kind === "secrets") withSecretsLearned(news.secrets);
       if (news.kind === "listens") this.listening.set(news.server, true);
       if (news.kind === "migrated") this.migrations.set(news.database, news.outcome);
       if (!("node" in news)) continue;

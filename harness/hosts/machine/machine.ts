@@ -16,8 +16,8 @@ import type {
   MachineOrder,
   StopOrder,
 } from "../../sim/servers/machine.ts";
+import type { Mask } from "../../text/secrets.ts";
 import { startedRecord } from "../../text/started-record.ts";
-import type { Mask } from "../common/env-files.ts";
 import { findFacts } from "../common/facts.ts";
 import { activity } from "./activity.ts";
 import { stackRecorder } from "./call-stacks.ts";
@@ -146,13 +146,12 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.ctx.log(message);
   }
   print(line: string, masked = this.mask?.(line) ?? line, source?: ContainerOutput): void {
-    const shown = masked === line ? masked : (this.mask?.forReaders?.(line) ?? masked);
-    printing.onLine(shown, this.id);
-    this.onLine?.(shown);
+    printing.onLine(masked, this.id);
+    this.onLine?.(masked);
     const { facts = {} } = this.options;
-    if (activity?.onLine(shown) === true && [...findFacts(facts, line)].length === 0) this.ctx.logInFlood(shown, source);
-    else if (source === undefined) this.ctx.log(shown);
-    else this.ctx.logEvent(shown, source);
+    if (activity?.onLine(masked) === true && [...findFacts(facts, line)].length === 0) this.ctx.logInFlood(masked, source);
+    else if (source === undefined) this.ctx.log(masked);
+    else this.ctx.logEvent(masked, source);
     this.options.onPrint?.(masked, line);
     if (this.life !== undefined) this.life.lastLine = masked;
     this.match(() => line);

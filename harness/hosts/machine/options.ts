@@ -2,8 +2,8 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { DiskModelName } from "../../sim/contract/write-order.ts";
+import type { Mask } from "../../text/secrets.ts";
 import type { ExpectedExit, Facts } from "../common/define.ts";
-import type { Mask } from "../common/env-files.ts";
 import type { ContainerControl } from "./containers.ts";
 import type { Files } from "./disk/files.ts";
 import type { Image } from "./disk/image.ts";

@@ -4,6 +4,8 @@ import { resolve } from "node:path";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { policies } from "../../worlds/policy.ts";
 import type { Setup, System } from "../../worlds/world.ts";
+import { readProjectEnvFiles } from "../common/env-files.ts";
+import { learnedSecrets } from "../common/run-secrets.ts";
 import { LiveCluster } from "../live/cluster.ts";
 import { type Confinement, confinementOf } from "../live/isolation/launch.ts";
 import type { Sandbox } from "../live/isolation/sandbox.ts";
@@ -67,6 +69,8 @@ export function realWorld(path: string, files?: ProgramCommand["files"]): RealWo
     findStartProblem: (start) => findStartProblem(start.scenario, confinement(start)),
     repeats: false,
     isLive: true,
+    secrets: readProjectEnvFiles(process.cwd()),
+    learnedSecrets,
     policy: { ...policies.program, usesRealTime: true },
     compareVersions: () => ({}),
     refuses: refusing([...faultsOn.messages, ...faultsOn.processes, ...faultsOn.members]),

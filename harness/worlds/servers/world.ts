@@ -61,9 +61,11 @@ export interface ServerWorld {
   readonly takesTimeToStart?: boolean;
   /** Its nodes are real processes, in real time. A run of a folder leaves such scenarios out unless it is asked for them. */
   readonly isLive?: true;
-  /** The variables of its .env files, whose values no result may show. */
+  /** The variables whose values no result may show: those of its .env files, and the credentials among its settings. */
   readonly secrets?: readonly Variables[];
-  /** Names, such as those of services, that readers see even if one of those variables has one as its value. */
+  /** Further secrets, which this thread's runs have given to processes so far. The list grows. */
+  readonly learnedSecrets?: readonly Variables[];
+  /** Names, such as those of services, that reports show even if one of those variables has one as its value. */
   readonly publicNames?: readonly string[] | undefined;
   /** Why a workload with a script cannot run on this system; undefined if it can. */
   whyNoScripts?(): string | undefined;

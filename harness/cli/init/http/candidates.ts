@@ -2,6 +2,7 @@
 
 import { hasSecretParameter } from "../../../hosts/clients/http/url.ts";
 import type { TriedUrl } from "../../../sim/servers/url-scan.ts";
+import { isCredential } from "../../../text/credentials.ts";
 import { isProxy, type Recognized } from "../stores/recognize.ts";
 import { type DescribedService, type HttpCheck, type Inlet, mentions, type Stack } from "../stores/stack.ts";
 import { applicationsAmong, reachedFrom } from "./applications.ts";
@@ -21,7 +22,7 @@ type Page = Pick<HttpCheck, "path" | "hostHeader"> & { readonly source?: string 
 const usualPorts = /^(?:80|443|300\d|4000|4200|500[01]|5173|80[089]\d|8443|8888)$/;
 const webPortName = /^(?:tcp-)?(?:https?|web|www|api|ui)\b/;
 const otherPortName = /metrics|prom|grpc|debug|pprof|webhook/;
-const secretName = /(?:PASS|PASSWORD|SECRET|TOKEN|KEY)$/i;
+
 const exposures = ["route", "published", "internal", "pod"];
 const maxCandidates = 40;
 
@@ -104,7 +105,7 @@ function containerAt({ service, targetPort }: Inlet, services: readonly Describe
 function secretValuesOf({ secrets }: Pick<Stack, "secrets">, services: readonly DescribedService[]): string[] {
   const long = secrets.flatMap((file) => Object.values(file)).filter((value) => /^[^/]{12}/.test(value));
   const variables = [...secrets, ...services.map(({ env }) => env)].flatMap((file) => Object.entries(file));
-  const named = variables.filter(([name, value]) => secretName.test(name) && /^[^/].{3}/.test(value));
+  const named = variables.filter(([name, value]) => isCredential(name, value));
   return [...long, ...named.map(([, value]) => value)];
 }
 

@@ -6,6 +6,8 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { confinementOf, requireConfinement } from "../../../hosts/live/isolation/launch.ts";
+import { rememberSecrets } from "../../../project/output-mask.ts";
+import { Secrets } from "../../../text/secrets.ts";
 import { givenConsent, withConsent } from "../../consent.ts";
 import { UsageError } from "../../usage.ts";
 import { extendedAppText, type Server } from "../app-text.ts";
@@ -76,6 +78,10 @@ export async function initCommand(
   deadlineMs = Number.POSITIVE_INFINITY,
 ): Promise<Written> {
   const command = readCommand(text);
+  // The app file takes these from the environment, also in the trial.
+  Object.assign(process.env, command.secrets);
+  const secrets = new Secrets([command.secrets]);
+  rememberSecrets(secrets);
   const base = readCodebase(project);
   if (base.kindOf(".") !== "folder")
     throw new UsageError(`${project}: expected the folder of the server's project, found none`, "init");
@@ -110,8 +116,11 @@ export async function initCommand(
     ...(makesTrial ? [] : [`read ${app}; nothing was started, because of --no-trial`]),
   ];
   const found = [
-    `server: ${text}${text.includes("{port}") ? "" : ", which must listen on the port in the variable PORT"}`,
+    `server: ${secrets.mask(text)}${text.includes("{port}") ? "" : ", which must listen on the port in the variable PORT"}`,
     variables.example && `environment: ${variables.example}`,
+    secrets.isEmpty
+      ? undefined
+      : `credentials: ${Object.keys(command.secrets).join(", ")}, which the app file takes from your environment`,
   ];
   const texts = commandTexts(base, command, databases, variables, findHosts(project, base, databases));
   return writeAndTry({ project, name, base, databases, texts, found, risks, isIsolated, deadlineMs }, progress, makesTrial);

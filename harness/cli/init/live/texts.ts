@@ -26,6 +26,15 @@ function template(text: string, expressionOf: (name: string) => string | undefin
   return parts.some((part) => part.startsWith("${")) ? `\`${parts.join("")}\`` : quoted(text);
 }
 
+const secretFunction = `
+/** Credentials stay out of this file. */
+function secret(name: string): string {
+  const value = process.env[name];
+  if (value === undefined) throw new Error(\`set \${name} in the environment\`);
+  return value;
+}
+`;
+
 const keyOf = (name: string): string => (/^[a-z_]\w*$/i.test(name) ? name : quoted(name));
 export const isSql = ({ service }: Database): boolean => service === "postgres" || service === "mysql";
 
@@ -53,6 +62,7 @@ export function commandTexts(
   const expressionOf = (name: string): string | undefined => {
     if (name === "port") return "node.port()";
     const [role, part] = name.split(".");
+    if (role === "secret" && Object.hasOwn(command.secrets, part ?? "")) return `secret(${quoted(part!)})`;
     const database = databases.find((one) => one.role === role);
     const address = database && `node.address(${quoted(database.role)}, ${database.port})`;
     return address && (part === undefined ? address : part === "host" ? '"127.0.0.1"' : `${address}.split(":")[1]`);
@@ -90,7 +100,7 @@ export function commandTexts(
       own.length > 0 && `hosts: ${list(own.map(quoted))}`,
     ];
   };
-  const app = fileText(databases, api, optionsOf);
+  const app = fileText(databases, api, optionsOf) + (Object.keys(command.secrets).length > 0 ? secretFunction : "");
   return { app, tables: tool?.join(" ") ?? sql?.join(", ") };
 }
 

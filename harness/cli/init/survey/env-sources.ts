@@ -1,6 +1,7 @@
 /** Finds the values that a project publishes for its environment variables. */
 
 import { parseVariables } from "../../../hosts/common/variables.ts";
+import { namesCredential } from "../../../text/credential-names.ts";
 import { type Codebase, isCode } from "./codebase.ts";
 
 export interface Published {
@@ -44,8 +45,7 @@ export function findPublished(base: Codebase, read: readonly string[]): Publishe
 
 /** Numbers, durations, short words and paths, and addresses of the local machine. */
 const isPlain = (name: string, value: string): boolean =>
-  !/SECRET|KEY|PASS|PWD|CREDENTIAL|(?:TOKEN|SALT|PEPPER|AUTH|SID|PIN)$/i.test(name) &&
-  /^(?:\d{1,10} ?[a-z]{0,7}|[a-z./_-]{1,24}\d{0,3}|https?:\/\/localhost(?::\d+)?[a-z/]*)$/i.test(value);
+  !namesCredential(name) && /^(?:\d{1,10} ?[a-z]{0,7}|[a-z./_-]{1,24}\d{0,3}|https?:\/\/localhost(?::\d+)?[a-z/]*)$/i.test(value);
 
 /** Of several example files, one for a database that is simulated. */
 function findExample(base: Codebase): string | undefined {

@@ -2,8 +2,8 @@
 
 import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
 import { readRecorded } from "../../../project/load.ts";
+import { secretsOf } from "../../../run/secrets.ts";
 import { scenarioOfSeed } from "../../../run/seeds.ts";
-import { secretsOf } from "../../../run/servers/secrets.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import { type Catalogue, protocolOf, worldOf } from "../../../scenario/catalogue.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
@@ -33,7 +33,7 @@ export async function inspect(scenario: Scenario, seed: number, catalogue: Catal
   const { servers } = scenarioOfSeed(scenario, seed);
   const nodes = servers.filter(({ role }) => executableRoles.includes(role)).map(({ id }) => id);
   if (nodes.length === 0 && goPrograms === undefined) throw needsLinuxServers(scenario.file, flag);
-  const secrets = secretsOf(scenario, catalogue);
+  const secrets = secretsOf(scenario, catalogue).all;
   const mask = (text: string): string => visible(secrets.mask(text));
   const tools: Tool[] = [];
   try {

@@ -8,18 +8,17 @@ import {
   savedNamesOf,
   type WrittenRequest,
 } from "../../../scenario/servers/http-requests.ts";
+import { namesCredential } from "../../../text/credential-names.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { ConnectError } from "../../clients/connect-error.ts";
 import { hasPlaceholder, placeholderOf } from "../../clients/http/placeholders.ts";
-import { isSecretName, secretParametersIn } from "../../clients/http/url.ts";
+import { secretParametersIn } from "../../clients/http/url.ts";
 import { fill } from "../../clients/string-parts.ts";
 import type { Step, Steps } from "../../clients/target.ts";
 
 /** The client puts the value of each write in its place. */
 const placeholder = valueOfJob(0);
 
-/** These fields have a secret, beside those that are named like a secret parameter. */
-const secretField = /(?:^cookie|[-_]key|pass(?:wor[dt]|code|phrase).*|(?<![a-z])(?:pw|pin|otp)\]?)$/i;
 /** A variable in any other field of a log-in may be its password. */
 const userField = /user|name|mail|login|account|^(?:get|post|put|patch|page)$/i;
 
@@ -41,9 +40,9 @@ const isOfSave = (place: Place): boolean => place[0] === "setup" && place[2] ===
 export function secretsAt(place: Place, text: string): string[] {
   if (isOfSave(place)) return [];
   const name = place.at(-1)!;
-  if (!isSecretName(name) && !secretField.test(name)) {
+  if (!namesCredential(name)) {
     const inJson = [...text.matchAll(/"([^"]+)"\s*:\s*"([^"]+)"/g)].flatMap(([, key, value]) =>
-      isSecretName(key!) ? value! : [],
+      namesCredential(key!) ? value! : [],
     );
     return [...secretParametersIn(`?${text}`), ...inJson];
   }
@@ -116,7 +115,7 @@ function secretsOf(requests: HttpRequests, variables: Variables): Variables[] {
     const isSecretPlace = found.length > 0 || (isOfLogin && !userField.test(place.at(-1)!));
     const names = [...String(leaf).matchAll(/\$\{?(\w+)/g)]
       .map(([, name]) => name!)
-      .filter((name) => isKnown(variables[name]) && (isSecretPlace || isSecretName(name) || /_key$/i.test(name)));
+      .filter((name) => isKnown(variables[name]) && (isSecretPlace || namesCredential(name)));
     if (found.length + names.length === 0) plain.add(text);
     secrets.push(...names.map((name) => ({ [name]: variables[name]! })));
     secrets.push(...found.map((secret) => ({ [isOfLogin ? "PASSWORD" : "REQUEST_SECRET"]: secret })));

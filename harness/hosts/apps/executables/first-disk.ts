@@ -5,6 +5,7 @@ import { posix } from "node:path";
 import { CannotHostError, describeOwnError } from "../../../sim/contract/violation.ts";
 import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { configOf } from "../../common/native-roles.ts";
+import { withSecretsLearned } from "../../common/run-secrets.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import { usualFolders } from "../../machine/disk/folders.ts";
 import { encodeFiles, type Image, makeImage, type StartFiles } from "../../machine/disk/image.ts";
@@ -76,7 +77,7 @@ export class FirstDisks {
 
   private configFiles(ctx: MachineContext, launch: ExecutableLaunch): [string, string][] {
     const host = hostOf(ctx, launch);
-    return fromAppFile(host, () => Object.entries(configOf(launch.fields, nativeNodeOf(host, launch))));
+    return fromAppFile(host, () => Object.entries(withSecretsLearned(configOf(launch.fields, nativeNodeOf(host, launch)))));
   }
 
   private withConfig(config: readonly [string, string][]): StartFiles {

@@ -7,6 +7,7 @@ import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { NodeGoroutines } from "../../../sim/servers/goroutines.ts";
 import type { CommandNode } from "../../common/define.ts";
 import { argumentsOf, builtProgram, executableOf, type NativeFields, setupCommandsOf } from "../../common/native-roles.ts";
+import { withSecretsLearned } from "../../common/run-secrets.ts";
 import { unsupportedPlatform } from "../../executables/limits.ts";
 import { type ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
 import { describeCall } from "../../executables/strace.ts";
@@ -64,7 +65,10 @@ export function commandsOf(host: NodeHost, launch: ExecutableLaunch): Commands {
   const { fields, visible } = launch;
   const node = nativeNodeOf(host, launch);
   return fromAppFile(host, () => {
-    const all = [[executableOf(fields, node), ...argumentsOf(fields, node)], ...setupCommandsOf(fields, node)];
+    const all = withSecretsLearned([
+      [executableOf(fields, node), ...argumentsOf(fields, node)],
+      ...setupCommandsOf(fields, node),
+    ]);
     const names = all.map(([name]) => name!).filter((name) => name !== builtProgram);
     const { executables, volumes, path } = visibleTo(fields, [...new Set(names)], visible);
     notePrograms(executables);

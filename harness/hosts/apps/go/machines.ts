@@ -5,6 +5,7 @@ import type { NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { shortened } from "../../../text/data.ts";
 import { argumentsOf } from "../../common/native-roles.ts";
+import { withSecretsLearned } from "../../common/run-secrets.ts";
 import { GoProcess } from "../../go/native/process.ts";
 import type { Crash } from "../../machine/crash.ts";
 import type { ProcessHost } from "../../machine/process.ts";
@@ -38,7 +39,10 @@ export function launchGo(host: ProcessHost, launch: GoLaunch): GoProcess {
   const { program, fields, onLine } = launch;
   if ("unbuilt" in program) throw new CannotHostError(program.unbuilt);
   const node = nativeNodeOf(host, launch);
-  const { args, env } = fromAppFile(host, () => ({ args: argumentsOf(fields, node), env: environmentOf(node, fields, launch) }));
+  const { args, env } = fromAppFile(host, () => ({
+    args: withSecretsLearned(argumentsOf(fields, node)),
+    env: environmentOf(node, fields, launch),
+  }));
   host.files.home = launch.directory;
   const onRecovered = ({ message, sourceLine = program.importPath }: Crash): void =>
     noticeLater(`panic at ${sourceLine}`, () => `${sourceLine}: net/http has recovered from ${shortened(message, 300)}`);

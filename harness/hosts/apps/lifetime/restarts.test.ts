@@ -54,9 +54,9 @@ it("repeats a start that seedquake made too early, and judges the next one", () 
 });
 
 it("quotes a crash with the names of services, and without credentials", () => {
-  const { mask } = new Secrets([{ USER: "postgres", PASSWORD: "warehouse" }], undefined, ["postgres", "warehouse"]);
+  const { mask } = new Secrets([{ USER: "postgres", PASSWORD: "warehouse" }], { names: ["postgres"] });
   const crash = maskedCrash({ message: "an Error", printed: "postgres rejects warehouse", sourceLine: undefined }, mask);
-  const failure = stayingDown(restartPolicyOf({}), { code: 1, crash }, undefined, mask);
+  const failure = stayingDown(restartPolicyOf({}), { code: 1, crash }, undefined);
   const fail = vi.fn();
   starts.monitor({} as never, fail as never).facts![cannotRecover]!(failure as never, { node: "web" } as never);
   expect(fail.mock.calls[0]![0]).toContain("printed: postgres rejects $PASSWORD");

@@ -1,6 +1,5 @@
 /** Decides what follows the exit of a container, in a scenario that tests a service. */
 
-import { forReaders, type Mask } from "../../../text/secrets.ts";
 import type { RestartPolicy } from "../../machine/containers.ts";
 import { causeOf, silentExit } from "../../machine/crash.ts";
 import { printedAt } from "../../machine/printed.ts";
@@ -91,14 +90,6 @@ export class Restarts {
   }
 }
 
-/** It keeps public names in the text of a crash, unless shortening has hidden a secret from the mask. */
-function quoteOf(exit: Exit, mask: Mask | undefined): string | undefined {
-  const masked = printedAt(exit);
-  const original = exit.crash?.unmasked?.printed;
-  if (mask === undefined || original === undefined || mask(original) !== masked) return masked;
-  return forReaders(mask)(original);
-}
-
 /**
  * Describes a container that Docker does not start after a reboot, or returns undefined. The engine applies the policy to the exit that
  * it has caused itself at the shutdown, whose `code` is undefined if it had to kill the container.
@@ -111,8 +102,8 @@ export function leftDownByReboot({ after, text }: RestartPolicy, code: number | 
 }
 
 /** Describes an exit after which the container stays down. `lastLine`: what it has printed last. */
-export function stayingDown(policy: RestartPolicy, exit: Exit, lastLine: string | undefined, mask?: Mask): RecoveryFailure {
-  const quoted = quoteOf(exit, mask);
+export function stayingDown(policy: RestartPolicy, exit: Exit, lastLine: string | undefined): RecoveryFailure {
+  const quoted = printedAt(exit);
   const printed = quoted === undefined || quoted === silentExit(exit.code) ? lastLine : quoted;
   const output = printed === undefined ? "it printed nothing" : `it last printed: ${printed}`;
   const limit = policy.maxRestarts !== undefined && exit.code !== 0 ? ", and has used up those restarts" : "";

@@ -229,7 +229,7 @@ export class ServiceLife extends ServerLife {
     this.sequel = this.restarts.onExit(policy, ended, context);
     if (this.sequel.isHiddenCrash === true) this.warnOfHiddenCrash();
     if (this.sequel.delayMs !== undefined) return undefined;
-    const failure = stayingDown(policy, ended, this.lastLine, this.machine.mask);
+    const failure = stayingDown(policy, ended, this.lastLine);
     // A kill may interrupt this handler before the exit.
     ctx.whenApplied(() => {
       this.finalExit ??= failure;

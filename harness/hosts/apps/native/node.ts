@@ -5,6 +5,7 @@ import { didYouMean } from "../../../text/suggest.ts";
 import type { App, CommandNode, NativeProgram, NativeRole } from "../../common/define.ts";
 import { indexOfNode } from "../../common/hosts.ts";
 import { type ClusterView, peersOf } from "../../common/peers.ts";
+import { withSecretsLearned } from "../../common/run-secrets.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 
@@ -49,7 +50,7 @@ export function environmentOf(
 ): Record<string, string> {
   const own = typeof env === "function" ? env(node) : env;
   const preset = { HOME: dataFolder, HOSTNAME: node.id, PATH: path.join(":"), TZ: "UTC" };
-  const variables = Object.entries({ ...preset, ...launch.fromFile, ...own, ...launch.fromScenario });
+  const variables = Object.entries({ ...preset, ...launch.fromFile, ...withSecretsLearned({ ...own, ...launch.fromScenario }) });
   return Object.fromEntries(variables.flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])));
 }
 

@@ -4,6 +4,7 @@ import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { AppNode, AppRole } from "../../common/define.ts";
 import { indexOfNode } from "../../common/hosts.ts";
 import { peersOf } from "../../common/peers.ts";
+import { withSecretsLearned } from "../../common/run-secrets.ts";
 import { usualFolders } from "../../machine/disk/folders.ts";
 import { makeImage } from "../../machine/disk/image.ts";
 import { warnOfMissed } from "../../nodejs/diagnostics/missed.ts";
@@ -23,10 +24,13 @@ export function loadNodeRole(app: BundledApp, role: HostedRole): RoleHost {
       const options: NodeMachineOptions = {
         ...app.machineOptions,
         program: app.programOf(role.program),
-        env: () => ({ ...fromFile, ...(typeof env === "function" ? env(nodeOf(ctx)) : env), ...fromScenario }),
+        env: () => ({
+          ...fromFile,
+          ...withSecretsLearned({ ...(typeof env === "function" ? env(nodeOf(ctx)) : env), ...fromScenario }),
+        }),
         image,
         facts: app.definition.facts,
-        ...(args !== undefined && { argv: args }),
+        ...(args !== undefined && { argv: withSecretsLearned(args) }),
         entry: role.entry,
         missed: warnOfMissed(role.name, app.root, app.from),
       };

@@ -3,6 +3,7 @@
 import { BrowserRun } from "../../browser/browser-run.ts";
 import { withPage } from "../../browser/page-process.ts";
 import type { PageRole } from "../../common/define.ts";
+import { withSecretsLearned } from "../../common/run-secrets.ts";
 import type { BundledApp } from "../bundled-app.ts";
 import type { HostedRole } from "../hosted-app.ts";
 import { nodeOf } from "./node.ts";
@@ -17,7 +18,7 @@ export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
       const options = {
         ...app.machineOptions,
         program: app.programOf(role.program),
-        env: () => ({ ...(typeof env === "function" ? env(nodeOf(ctx)) : env), ...fromScenario }),
+        env: () => withSecretsLearned({ ...(typeof env === "function" ? env(nodeOf(ctx)) : env), ...fromScenario }),
         image,
         entry: role.entry,
         url: role.page!.url,

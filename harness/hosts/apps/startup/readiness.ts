@@ -8,6 +8,7 @@ import type { NodeId } from "../../../protocol.ts";
 import { isStartOverdue } from "../../../run/watchers.ts";
 import { causes, explain } from "../../common/client-errors.ts";
 import type { App, Asked } from "../../common/define.ts";
+import { learnFromHttp } from "../../common/run-secrets.ts";
 import type { ContainerRun } from "../../containers/common/platform.ts";
 import { remark } from "../../machine/activity.ts";
 import type { Machine } from "../../machine/machine.ts";
@@ -113,7 +114,7 @@ export class Readiness {
   /** Hides the app's secrets. All its machines do that in the same way. */
   mask(text: string): string {
     const [machine] = this.machines.values();
-    return (machine?.mask?.forReaders ?? machine?.mask)?.(text) ?? text;
+    return machine?.mask?.(text) ?? text;
   }
 
   /** Called for the machine of each server, also after a power cut. */
@@ -219,7 +220,12 @@ export async function getReady(
 ): Promise<void> {
   const { clients, sessions } = readiness;
   // Only built-in clients use the added fields.
-  const context = { ...asked, timeoutMs, warn: (text: string) => remark("warning", readiness.mask(text)) };
+  const context = {
+    ...asked,
+    timeoutMs,
+    warn: (text: string) => remark("warning", readiness.mask(text)),
+    onHttpMessage: learnFromHttp,
+  };
   let activeAtMs = proc.host.elapsed();
   const findObstacle = async (): Promise<Obstacle | undefined> => {
     const { containerProblem } = readiness;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
-import { maskOf } from "../../common/env-files.ts";
+import { Secrets } from "../../../text/secrets.ts";
 import { readHosts, roleOfHost } from "../../common/hosts.ts";
 import { prepareFile, writeFiles } from "../../nodejs/testing/project.ts";
 
@@ -162,7 +162,7 @@ describe("a .env file", () => {
   });
 
   it("is masked in an address, and where a text is cut", () => {
-    const mask = maskOf([{ KEY: secret, URL: "postgres://shop:hunter2@db/shop", PORT: "3000" }])!;
+    const { mask } = new Secrets([{ KEY: secret, URL: "postgres://shop:hunter2@db/shop", PORT: "3000" }]);
     const texts = [`a ${secret.slice(0, 15)}`, `${secret.slice(5)} b`, "password hunter2 at 3000", "Authorization: Basic c2s6"];
     expect(texts.map(mask)).toEqual(["a $KEY", "$KEY b", "password $URL at 3000", "Authorization: Basic ***"]);
   });

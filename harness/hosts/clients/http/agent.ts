@@ -11,6 +11,8 @@ export type Exchange = Response & Retry;
 const readerFor = ({ keptBytes, method }: Request): ResponseReader => new ResponseReader(keptBytes, method === "HEAD");
 
 export class Agent {
+  /** It gets the text of each request, so that its cookies and tokens can be masked. */
+  onMessage: ((text: string) => void) | undefined;
   private readonly target: Target;
   private readonly request: Request;
   /** Each server has at most one idle connection. */
@@ -56,7 +58,7 @@ export class Agent {
     if (kept?.isReusable === true) {
       const reader = readerFor(request);
       try {
-        const response = await kept.send(request.text, reader, signal);
+        const response = await this.exchange(kept, request, reader, signal);
         this.keep(host, kept);
         return response;
       } catch (error) {
@@ -70,6 +72,11 @@ export class Agent {
     return { ...response, ...retry };
   }
 
+  private exchange(connection: Connection, request: Request, reader: ResponseReader, signal: AbortSignal): Promise<Response> {
+    this.onMessage?.(request.text);
+    return connection.send(request.text, reader, signal);
+  }
+
   private keep(host: string, connection: Connection): void {
     this.idle.get(host)?.close();
     this.idle.set(host, connection);
@@ -80,7 +87,7 @@ export class Agent {
     const address = { host, port: target.portOf(host) };
     return withTls(target, address, signal, async (tls) => {
       const connection = new Connection(address, tls && { ...tls, servername: target.tls!.names[0]! });
-      const response = await connection.send(request.text, readerFor(request), signal).catch((error: Error) => {
+      const response = await this.exchange(connection, request, readerFor(request), signal).catch((error: Error) => {
         // With its code, the error would send the request to the next server.
         const mayHaveArrived = !request.mayRepeat && connection.wasOpen && isUnreachable({ code: Object(error).code });
         throw mayHaveArrived ? new Error(error.message) : error;

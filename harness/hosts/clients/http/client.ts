@@ -1,6 +1,6 @@
 /** The client of an HTTP service. It requests one URL and judges the status. A `Visitor` adds the log-in and the round trip. */
 
-import type { BuiltInClient, ClientFunctions, Target } from "../client.ts";
+import type { BuiltInClient, ClientFunctions, OwnOperation, Target } from "../client.ts";
 import { httpGreeting, listens } from "../greetings.ts";
 import { Agent } from "./agent.ts";
 import { withVariableNames } from "./placeholders.ts";
@@ -34,6 +34,7 @@ function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnecti
   return {
     async ready(asked) {
       const host = asked.servers[0]!;
+      agent.onMessage = (asked as OwnOperation).onHttpMessage;
       // A request would use up a dead connection of a pool, and fail while a dependency is down.
       // After a restart of the client itself, the steps of `setup` must not run again.
       const isSetUp = target.steps?.setup !== undefined && asked.timeoutMs === undefined;
@@ -61,8 +62,11 @@ function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnecti
     }),
     onOwnOperation(operation) {
       redirects.operation = operation;
+      agent.onMessage = operation.onHttpMessage;
     },
-    async operate(op, { server, servers, signal, learned }) {
+    async operate(op, asked) {
+      const { server, servers, signal, learned } = asked;
+      agent.onMessage = (asked as OwnOperation).onHttpMessage;
       const habits = learned as Habits | undefined;
       if (visitor !== undefined) return visitor.operate(op, { server, servers, signal }, habits!);
       const response = await agent.send(server, servers, signal);

@@ -1,5 +1,6 @@
 /** Parses the URL of a service. Its path and query stay as written, and its fragment has the options. */
 
+import { namesCredential } from "../../../text/credential-names.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import type { BuiltInClient, Target } from "../client.ts";
 import { ConnectError } from "../connect-error.ts";
@@ -27,18 +28,13 @@ interface WrittenParts {
   readonly fragment: Piece | undefined;
 }
 
-/** A name must end in one of these, so that "author" and "keyword" are not secrets. */
-const secretName =
-  /(?:token|secret|passw(?:or)?d|pwd|signature|credentials?|authorization|jwt|session(?:.?id)?|(?:api|access|app|auth|secret|private|subscription|license).?key|^key|(?<![a-z])(?:auth|pass|sig))\]?$/i;
 const parameter = /(?<=[?&#])([^?&#=]+)=([^&#]+)/g;
 
 export const isHttpUrl = (text: string): boolean => /^https?:\/\//i.test(text);
 
-export const isSecretName = (name: string): boolean => secretName.test(name);
-
 /** Returns the values of the parameters that are named like a secret, in a query or a fragment anywhere in the text. */
 export const secretParametersIn = (text: string): string[] =>
-  [...text.matchAll(parameter)].flatMap(([, name, value]) => (secretName.test(name!) ? value! : []));
+  [...text.matchAll(parameter)].flatMap(([, name, value]) => (namesCredential(name!) ? value! : []));
 
 export const hasSecretParameter = (text: string): boolean => secretParametersIn(text).length > 0;
 
@@ -60,7 +56,7 @@ export function findHttpSecrets(written: string): Piece[] | undefined {
   if (!/^[\w.$-]+(?::[\d$]+)?(?:[/?]|$)/.test(location.outline)) return undefined;
   if (written.match(/\$\{[^}]*/g)?.some(hasSecretParameter)) return undefined;
   const pairs = [
-    ...pairsOf(location.cut("?")[1]).filter(([name]) => secretName.test(name.text)),
+    ...pairsOf(location.cut("?")[1]).filter(([name]) => namesCredential(name.text)),
     ...pairsOf(fragment).filter(([name]) => isSecretOption(name.text)),
   ];
   // A user without a password is often an API key.
@@ -108,17 +104,17 @@ function withoutSecrets(
   let path = requestTarget.slice(1);
   for (const [, name = ""] of written.text.matchAll(/\$\{?(\w+)/g)) {
     const value = variables[name];
-    if (!value || !(secretName.test(name) || /_key$/i.test(name))) continue;
+    if (!value || !namesCredential(name)) continue;
     requestSecrets.push({ [name]: value });
     path = path.replaceAll(value, () => `$${name}`);
   }
   for (const [, name = "", value = ""] of requestTarget.matchAll(parameter)) {
-    if (!secretName.test(name)) continue;
+    if (!namesCredential(name)) continue;
     // A short "key" is more often that of a record, and this label masks only long values.
     const label = name === "key" ? "QUERY_VALUE" : "QUERY_SECRET";
     requestSecrets.push({ [label]: value }, { [label]: new URLSearchParams(`v=${value}`).get("v")! });
   }
-  path = path.replace(parameter, (pair, name: string) => (secretName.test(name) ? `${name}=` : pair));
+  path = path.replace(parameter, (pair, name: string) => (namesCredential(name) ? `${name}=` : pair));
   return { path, requestSecrets };
 }
 

@@ -4,7 +4,7 @@
 export interface ComposeOptions {
   /** A later file overrides an earlier one. */
   readonly file: string | readonly string[];
-  /** Values for the variables in the file. They override the environment and .env, and reports show them. */
+  /** Values for the variables in the file. They override the environment and .env. */
   readonly variables?: Readonly<Record<string, string | number | boolean>>;
   readonly profiles?: readonly string[] | undefined;
   /** Runs only these services, and those that they depend on. */

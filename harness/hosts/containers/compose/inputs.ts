@@ -4,6 +4,7 @@ import { dirname, isAbsolute, resolve } from "node:path";
 import type { ComposeSettings } from "../../../scenario/servers/compose.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { reportImages, reportInputs, reportPaths } from "../../common/inputs.ts";
+import { publicNamesOf } from "../../images/compose/public-names.ts";
 import type { ComposeFile } from "../../images/compose/read.ts";
 import { imageNameOf } from "../../images/compose/topology.ts";
 
@@ -20,7 +21,7 @@ function reportBuild(service: string, build: unknown): void {
 
 export function reportServices(file: ComposeFile, settings: ComposeSettings): void {
   const { project } = file;
-  const { mask } = new Secrets(file.secrets);
+  const { mask } = new Secrets(file.secrets, { names: publicNamesOf(project.services) });
   const fromFile = (path: string): string => resolve(dirname(settings.file[0]!), path);
   const ignored = (settings.ignore ?? []).filter((one) => /^[./]/.test(one)).map(fromFile);
   reportPaths(file.secretFiles.map(fromFile), { mayBeUntracked: true });

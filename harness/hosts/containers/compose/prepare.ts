@@ -4,13 +4,14 @@ import { createHash } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { ComposeSettings } from "../../../scenario/servers/compose.ts";
 import { notTested, warning } from "../../../text/notes.ts";
-import { forReaders, Secrets } from "../../../text/secrets.ts";
+import { Secrets } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { HostedNativeRole } from "../../apps/hosted-app.ts";
 import type { App } from "../../common/define.ts";
 import { reportInputs } from "../../common/inputs.ts";
 import { isContainer } from "../../common/native-roles.ts";
 import { limitsOf, type Project, settingsWithoutEffect } from "../../images/compose/model.ts";
+import { publicNamesOf } from "../../images/compose/public-names.ts";
 import type { ComposeFile } from "../../images/compose/read.ts";
 import { groupIntoRoles, imageNameOf, instancesOf } from "../../images/compose/topology.ts";
 import { ImageError, NotInstalledError } from "../../images/error.ts";
@@ -94,7 +95,7 @@ export async function prepareCompose(
   const file = composeFileOf(settings, true);
   reportServices(file, settings);
   const { project } = file;
-  const { mask } = new Secrets(file.secrets);
+  const { mask } = new Secrets(file.secrets, { names: publicNamesOf(project.services) });
   const skipped = (reason: string): PreparedContainers => ({
     roles: rolesOf(project, app.roles, []),
     notes: [],
@@ -120,10 +121,9 @@ export async function prepareCompose(
       ...found.notes,
       ...notesOf(file, settings),
     ];
-    const shown = forReaders(new Secrets(file.secrets, undefined, composition.publicNames).mask);
     const text = mask(JSON.stringify(project.services).replaceAll(dirname(resolve(settings.file[0]!)), ""));
     const hash = createHash("sha256").update(text).digest("hex");
-    return { platform: { settings: { compose: settings }, images, hash }, roles, notes: notes.map(shown), usedImages };
+    return { platform: { settings: { compose: settings }, images, hash }, roles, notes: notes.map(mask), usedImages };
   } catch (error) {
     if (error instanceof NotInstalledError && settings.install !== undefined)
       return skipped(

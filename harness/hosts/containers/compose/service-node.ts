@@ -155,7 +155,7 @@ class ServiceNode {
     const { tree: _tree, names: visible = [], ...settings } = this.spec;
     const names = addressing && [...addressing.addresses, ...addressing.aliases];
     const key = JSON.stringify([place, names, [...visible], settings, this.fields.cpus]);
-    const secrets = this.app.machineOptions.mask === undefined ? undefined : JSON.stringify(this.app.secrets);
+    const secrets = this.app.secrets.length === 0 ? undefined : JSON.stringify(this.app.secrets);
     return cachedSetup(createHash("sha256").update(key).digest("hex"), [this.stored], run, secrets);
   }
 

@@ -9,7 +9,7 @@ import { startExecutable } from "../../apps/executables/launch.ts";
 import type { RoleHost } from "../../apps/roles/role-host.ts";
 import { executableOptions } from "../../apps/startup/executables.ts";
 import type { RoleRelease, RunOptions } from "../../apps/upgrades/release.ts";
-import { maskOf } from "../../common/env-files.ts";
+import { RunMask } from "../../common/run-secrets.ts";
 import type { CallObserver } from "../../executables/runner.ts";
 import type { ContainerControl, RestartPolicy } from "../../machine/containers.ts";
 import type { MachineOptions } from "../../machine/options.ts";
@@ -138,7 +138,7 @@ function podRelease(app: BundledApp, ctx: MachineContext, release: PodRelease): 
   const longestStopUs = app.platform!.traits.get(ctx.id)?.longestStopUs ?? longestStopUsOf(release.spec);
   // An upgrade may have secrets that an installation of its version lacks.
   const { secrets } = release.platform.manifests;
-  const mask = secrets === app.platform!.secrets ? app.machineOptions.mask : maskOf([...app.secrets, ...secrets]);
+  const { mask } = secrets === app.platform!.secrets ? app.runMask : new RunMask([...app.secrets, ...secrets], app.publicNames);
   return {
     image: emptyPodDisk,
     setup: undefined,

@@ -2,6 +2,7 @@
 
 import type { SpawnSyncReturns } from "node:child_process";
 import { dirname, resolve } from "node:path";
+import { credentialsInData } from "../../../text/credentials.ts";
 import { Secrets, type Variables } from "../../../text/secrets.ts";
 import { reportInputs, reportPaths } from "../../common/inputs.ts";
 import { ImageError } from "../error.ts";
@@ -13,7 +14,7 @@ import { envFilesOf, pick, valuesOf } from "./values.ts";
 export interface ComposeRequest {
   /** Absolute paths. A later file overrides an earlier one. */
   readonly files: readonly string[];
-  /** They override the environment, and are no secrets. */
+  /** They override the environment. Only the credentials among them are secrets. */
   readonly variables?: Variables | undefined;
   readonly profiles?: readonly string[] | undefined;
   /** Only these, and those that they depend on. */
@@ -26,7 +27,7 @@ export interface ComposeFile {
   readonly project: Project;
   /** The variables that the file uses. */
   readonly variables: Variables;
-  /** The values from the environment, from .env and from `env_file`. */
+  /** The values from the environment, from .env and from `env_file`, and the credentials in the file itself. */
   readonly secrets: readonly Variables[];
   /** The files that those values are from. */
   readonly secretFiles: readonly string[];
@@ -51,6 +52,21 @@ function lookUpAll(request: ComposeRequest, { scopes }: Sources, names: readonly
   const all = scopes.map((scope) => valuesOf(scope, names, request.variables));
   const isSecret = (name: string): boolean => name !== "PWD" && request.variables?.[name] === undefined;
   return { all, outer: all.map((values) => pick(values, isSecret)) };
+}
+
+/** The credentials that the file itself contains, or that the scenario gives to it. */
+function credentialsOf({ services, configs }: Project, variables: Variables = {}): Variables[] {
+  const settings = Object.values(services).map(
+    ({ environment, entrypoint, command, healthcheck, post_start, pre_stop, labels }) => [
+      environment,
+      [...(entrypoint ?? []), ...(command ?? [])],
+      healthcheck?.test,
+      post_start,
+      pre_stop,
+      labels,
+    ],
+  );
+  return credentialsInData([variables, settings, Object.values(configs).map(({ content }) => ({ CONFIG: content }))]);
 }
 
 function findSecrets(request: ComposeRequest, project: Project, sources: Sources): Omit<ComposeFile, "project" | "unset"> {
@@ -80,7 +96,9 @@ function findSecrets(request: ComposeRequest, project: Project, sources: Sources
       return own[name] === undefined || own[name] === null;
     });
   });
-  const secrets = [...outer, ...ofServices].filter((one) => Object.keys(one).length > 0);
+  const secrets = [...outer, ...ofServices, ...credentialsOf(project, request.variables)].filter(
+    (one) => Object.keys(one).length > 0,
+  );
   const listed = Object.values(written?.services ?? {}).flatMap((service) => Object(service).env_file ?? []);
   const envFiles = listed.map((one) => expanded(String(one.path ?? one), variables));
   const granted = Object.values(project.secrets).flatMap(({ file }) => file ?? []);

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";
 import type { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { withSecretsLearned } from "../../common/run-secrets.ts";
 import type { ExpectedExitData, NodeNews } from "../orders.ts";
 import { signal, signalFamily } from "./family.ts";
 
@@ -59,6 +60,7 @@ export class Child {
   /** Settles when the process has ended. */
   start(): Promise<void> {
     const { command, cwd, env, messageChannel, owner, expectedExits } = this.launch;
+    withSecretsLearned([command, env]);
     const child = spawn(command[0]!, command.slice(1), {
       cwd,
       env,

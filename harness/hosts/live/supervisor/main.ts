@@ -12,6 +12,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type { App } from "../../common/define.ts";
+import { learnedSecrets } from "../../common/run-secrets.ts";
 import { guard } from "../inside/guard.ts";
 import type { AppFiles, ProgramCommand, RunSpec, Turn } from "../orders.ts";
 import { outlineText } from "../outline.ts";
@@ -76,10 +77,14 @@ function supervise(): void {
   let spec: RunSpec | undefined;
   let begun: Promise<unknown> = Promise.resolve();
   let timer: NodeJS.Timeout | undefined;
+  let reportedSecrets = 0;
   const respond = (): void => {
     if (timer === undefined) return;
     clearTimeout(timer);
     timer = undefined;
+    const secrets = learnedSecrets.slice(reportedSecrets);
+    reportedSecrets = learnedSecrets.length;
+    if (secrets.length > 0) supervisor.news.unshift({ kind: "secrets", secrets });
     try {
       writeFileSync(4, `${JSON.stringify(supervisor.news.splice(0))}\n`);
     } catch {

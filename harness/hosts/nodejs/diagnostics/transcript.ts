@@ -34,6 +34,8 @@ interface Reading {
   /** The WebSocket messages that it completes, or else its part of a body or of a stream. */
   readonly messages: readonly Buffer[];
   readonly head: string | undefined;
+  /** On a WebSocket: its HTTP head, if any, and the messages that it completes. A frame would hide a secret from the mask. */
+  readonly unframed?: string;
 }
 
 const httpHead = /^(?:HTTP\/1\.1 \d{3}|[A-Z]+ \S+ HTTP\/1\.[01]\r\n)/;
@@ -91,6 +93,9 @@ class Reader {
       says,
       messages: messages.filter(({ length }) => length > 0 || isBare),
       head: isFramed ? undefined : stream.head,
+      ...(isFramed && {
+        unframed: segment.bytes.slice(0, segment.bytes.length - bytes.length) + Buffer.concat(messages).toString("latin1"),
+      }),
     };
     // HTTP/2 sends the same preface, settings and pings on every connection.
     if (segment.bytes.startsWith(http2Preface)) multiplexed.add(Math.abs(c));
@@ -117,11 +122,11 @@ export function withTranscript(trace: readonly TraceRecord[], options?: Transcri
       };
     if (segment.kind !== "data") return { ...record, tcp: segment.kind };
     const reading = reader.readingOf(segment, record);
-    const { says, firstSentUs } = reading;
+    const { says, firstSentUs, unframed = segment.bytes } = reading;
     return {
       ...record,
       tcp: segment.bytes === "" ? "probe" : "data",
-      message: { ...segment, says, ...(firstSentUs !== undefined && { firstSentUs }) },
+      message: { ...segment, bytes: unframed, says, ...(firstSentUs !== undefined && { firstSentUs }) },
       ...(contents?.has(reading) && { contents: contents.get(reading)! }),
     };
   });

@@ -5,10 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { prepareFile, writeFiles } from "../../../hosts/nodejs/testing/project.ts";
-import { withoutSecrets } from "../../../run/servers/secrets.ts";
+import { maskingOf, withoutSecrets } from "../../../run/secrets.ts";
 import { runOnce, runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
-import { Secrets } from "../../../text/secrets.ts";
 import { causeOf } from "../cause.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-trail-"));
@@ -26,7 +25,7 @@ async function tell(files: (name: string) => Readonly<Record<string, string>>, s
   const prepared = await prepareFile(join(folder, `${name}.yaml`));
   const run = await inMacrotask(() => runTraced(prepared, 1));
   const { headline, steps, nearest } = causeOf(
-    withoutSecrets(run, new Secrets([{ KEY: secret }])),
+    withoutSecrets(run, maskingOf([{ KEY: secret }])),
     prepared.workload,
     undefined,
     true,

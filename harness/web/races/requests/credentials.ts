@@ -1,11 +1,9 @@
 /** Finds the passwords, tokens and keys that the requests of a HAR file carry. */
 
+import { namesCredential } from "../../../text/credential-names.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { isIdempotencyKey } from "../call.ts";
 import type { Exchange } from "./har.ts";
-
-const namesCredential =
-  /authorization|pass(?:word|wd|phrase|code)|^(?:pass|pwd?|pin|otp|auth|key|sid)$|secret|token|jwt|credential|signature|session.?(?:id|key)|(?:api|access|private|auth|subscription).?key|[-_]auth$|[cx]srf/i;
 
 /** One variable for each distinct value, named after its header or field: HAR_AUTHORIZATION, HAR_PASSWORD. */
 export function credentialsOf(exchanges: readonly Exchange[]): Variables[] {
@@ -13,7 +11,7 @@ export function credentialsOf(exchanges: readonly Exchange[]): Variables[] {
   const visit = (value: unknown, name: string): void => {
     if (Array.isArray(value)) for (const item of value) visit(item, name);
     else if (typeof value === "object" && value !== null) for (const [key, field] of Object.entries(value)) visit(field, key);
-    else if (typeof value === "string" && namesCredential.test(name) && !isIdempotencyKey(name)) {
+    else if (typeof value === "string" && namesCredential(name) && !isIdempotencyKey(name)) {
       const secret = /authorization/i.test(name) ? value.replace(/^\w+ +/, "") : value;
       if (!names.has(secret)) names.set(secret, `HAR_${name.toUpperCase().replace(/\W/g, "_")}`);
     }
@@ -32,6 +30,14 @@ export function credentialsOf(exchanges: readonly Exchange[]): Variables[] {
     for (const [name, value] of new URLSearchParams(url.split(/\?(.*)/s)[1])) visit(value, name);
     for (const [name, value] of fieldsOf(text)) visit(value, name);
   }
+  // A token that the app has issued may come back under any name, or in a path.
+  const requests = exchanges.map(({ request }) => JSON.stringify(request)).join();
+  const before = new Set(names.keys());
+  for (const { response } of exchanges) {
+    visit([response.headers, response.body], "");
+    for (const cookie of response.cookies ?? []) visit(/=([^;]*)/.exec(cookie)?.[1], "cookie");
+  }
+  for (const value of names.keys()) if (!before.has(value) && !requests.includes(value)) names.delete(value);
   return [...names].map(([value, name]) => ({ [name]: value }));
 }
 

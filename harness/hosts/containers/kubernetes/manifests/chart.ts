@@ -5,8 +5,9 @@ import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSyn
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { parseDocument } from "yaml";
+import { credentialsAmong } from "../../../../text/credentials.ts";
 import { warning } from "../../../../text/notes.ts";
-import { Secrets, type Variables } from "../../../../text/secrets.ts";
+import { Secrets } from "../../../../text/secrets.ts";
 import { cachedSetup } from "../../../apps/executables/setup-cache.ts";
 import { reportPaths } from "../../../common/inputs.ts";
 import { hashOfContents } from "../../../executables/files/hashes.ts";
@@ -28,9 +29,7 @@ export interface Rendered {
   /** For an upgrade: another rendering, which differs in the values that the chart generates. */
   readonly other?: string | undefined;
   readonly notes: readonly string[];
-  /** The passwords in the files of values, which a chart may put elsewhere than in a Secret. */
-  readonly secrets: readonly Variables[];
-  /** All values of those files, and the defaults of the chart. */
+  /** All values of the files of values, and the defaults of the chart. */
   readonly values: readonly NamedValue[];
 }
 
@@ -49,18 +48,9 @@ function valuesIn(file: Buffer): [string, string][] {
   }
 }
 
-/** These values are masked even if they are ordinary words. `passwordsOf` finds the others. */
-const credentialName = /(?:PASSWORD|TOKEN)$/;
-/** A shorter default, such as "admin" or "postgres", is an ordinary word of reports. */
-const shortestDefault = 9;
-
 function defaultsOf(chart: string): NamedValue[] {
   const path = join(chart, "values.yaml");
   return existsSync(path) ? valuesIn(reading(path, () => readFileSync(path))) : [];
-}
-
-function defaultPasswordsOf(defaults: readonly NamedValue[]): Variables {
-  return Object.fromEntries(defaults.filter(([name, value]) => credentialName.test(name) && value.length >= shortestDefault));
 }
 
 /** A chart at the top of a project has these beside it. */
@@ -144,18 +134,14 @@ export function renderChart(request: ChartRequest, epochMs: number): Rendered {
       `there is no chart ${shownPath(chart)}; seedquake downloads nothing, so get it with \`helm pull\` and name the folder or the .tgz file`,
     );
   const values = request.values.map((file) => reading(file, () => readFileSync(file)));
-  const named = (pattern: RegExp): Variables[] =>
-    values.map((file) => Object.fromEntries(valuesIn(file).filter(([name]) => pattern.test(name))));
-  const helm = new Helm(request, (text) => new Secrets(named(/KEY|SECRET|PASS|TOKEN|AUTH|CREDENTIAL|COOKIE|UR[LI]/)).mask(text));
-  const defaults = defaultsOf(chart);
-  const secrets = [...named(credentialName), defaultPasswordsOf(defaults)].filter((one) => Object.keys(one).length > 0);
+  const settings = [...values.flatMap(valuesIn), ...defaultsOf(chart)];
+  const helm = new Helm(request, (text) => new Secrets(credentialsAmong(settings)).mask(text));
   const { text, other, isPortable, notes } = renderCached(helm, request, values, epochMs);
   const note = `${shownPath(chart)} may generate values such as passwords, and ${helm.executable} does not run in the simulation, so seeds and counterexamples may give other runs on another computer or without the cache; set those values, or put Helm's own executable on the PATH`;
   return {
     text,
     other: request.installed && other,
     notes: isPortable ? notes : [...notes, warning(note)],
-    secrets,
-    values: [...values.flatMap(valuesIn), ...defaults],
+    values: settings,
   };
 }

@@ -9,7 +9,7 @@ import { object, pod } from "./testing/samples.ts";
 function masked(text: string, objects: object[], values: NamedValue[] = []): string {
   const documents = objects.map((one) => JSON.stringify(one)).join("\n---\n");
   const source = { name: "m.yaml", text: documents, isRendered: false };
-  return new Secrets(manifestsIn([source], {}, { secrets: [], values }).secrets).mask(text);
+  return new Secrets(manifestsIn([source], {}, { values }).secrets).mask(text);
 }
 
 const secret = (file: string): object => object("Secret", "db-login", { stringData: { file, "admin-login": "" } });

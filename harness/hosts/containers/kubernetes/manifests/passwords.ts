@@ -1,7 +1,7 @@
 /** Finds the passwords inside the files of Secrets, and those in values, `env`, commands and ConfigMaps. */
 
 import { isUtf8 } from "node:buffer";
-import { credentialsIn, credentialsInSecret, mayBePassword, namesCredential } from "../../../../text/credentials.ts";
+import { credentialsAmong, credentialsInSecret } from "../../../../text/credentials.ts";
 import type { Variables } from "../../../../text/secrets.ts";
 import { secretContentsOf } from "./contents.ts";
 import type { PodDraft } from "./draft.ts";
@@ -10,9 +10,6 @@ import type { Objects } from "./objects.ts";
 import { entriesOf } from "./secrets.ts";
 
 export type NamedValue = readonly [name: string, value: string];
-
-/** Reports have words such as "admin" and "postgres" for other reasons. */
-const ordinaryWord = /^(?:[A-Z]?[a-z]{1,8}|[A-Z]{1,8})$/;
 
 function settingsOf(objects: Objects, pods: readonly PodDraft[]): NamedValue[] {
   const settings: NamedValue[] = [];
@@ -46,12 +43,7 @@ export function passwordsOf(objects: Objects, pods: readonly PodDraft[], values:
     if (!isUtf8(bytes)) continue;
     for (const password of credentialsInSecret(bytes.toString())) add(`${name}_PASSWORD`, password);
   }
-  for (const [name, text] of [...settingsOf(objects, pods), ...values]) {
-    const whole = text.trim();
-    const isPassword = namesCredential(name) && mayBePassword(whole) && !whole.includes("\n");
-    if (isPassword && !ordinaryWord.test(whole)) add(name, whole);
-    const parts = namesCredential(name) ? credentialsInSecret(text) : credentialsIn(text);
-    for (const part of parts) if (!ordinaryWord.test(part)) add(`${name}_PASSWORD`, part);
-  }
+  for (const credential of credentialsAmong([...settingsOf(objects, pods), ...values]))
+    for (const [name, password] of Object.entries(credential)) add(name, password);
   return [...found].map(([password, name]) => ({ [name]: password }));
 }

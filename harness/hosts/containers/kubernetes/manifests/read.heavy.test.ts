@@ -198,7 +198,7 @@ describe("Secrets", () => {
     expect(new Secrets(read(store).secrets).mask("correct-horse battery-staple YmF0dGVyeS1zdGFwbGU=")).toBe(
       "$DB_AUTH_PASSWORD $DB_AUTH_TOKEN $DB_AUTH_TOKEN",
     );
-    expect(maskOf({ password: "abcd" })("abcd YWJjZA==")).toBe("$S_PASSWORD $S_PASSWORD");
+    expect(maskOf({ password: "abcd" })("'abcd' YWJjZA==")).toBe("'$S_PASSWORD' $S_PASSWORD");
   });
 
   it("hide the credentials in a file, but not its ordinary lines", () => {

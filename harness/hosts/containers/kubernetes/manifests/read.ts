@@ -5,7 +5,6 @@ import { resolve } from "node:path";
 import { type KubernetesSettings, withKubernetesPaths } from "../../../../scenario/servers/kubernetes.ts";
 import { defaultEpochMs } from "../../../../sim/node/clock.ts";
 import { notTested } from "../../../../text/notes.ts";
-import type { Variables } from "../../../../text/secrets.ts";
 import { threadData } from "../../../common/thread-data.ts";
 import { ImageError } from "../../../images/error.ts";
 import { renderChart } from "./chart.ts";
@@ -34,7 +33,6 @@ interface Loaded {
   readonly notes: readonly string[];
   /** See Rendered. */
   readonly other?: string | undefined;
-  readonly secrets: readonly Variables[];
   readonly values: readonly NamedValue[];
 }
 
@@ -48,7 +46,7 @@ function load(
   upgrade?: UpgradeRequest,
 ): Loaded {
   const files = file.flatMap(sourcesAt);
-  if (chart === undefined) return { sources: files, notes: [], secrets: [], values: [] };
+  if (chart === undefined) return { sources: files, notes: [], values: [] };
   const { text, ...rest } = renderChart({ chart, values, release, namespace, ...upgrade }, epochMs);
   return { sources: [...files, { name: shownPath(chart), text, isRendered: true }], ...rest };
 }
@@ -77,7 +75,7 @@ function hashOf(objects: Objects): string {
 export function manifestsIn(
   sources: readonly Source[],
   reading: Reading = {},
-  chart: Pick<Loaded, "secrets" | "values" | "other"> = { secrets: [], values: [] },
+  chart: Pick<Loaded, "values" | "other"> = { values: [] },
   installed: readonly Fields[] = [],
 ): Manifests {
   const written = sources.flatMap(parseSource);
@@ -113,7 +111,7 @@ export function manifestsIn(
     fixed: fixedFieldsOf(objects),
     leftOut: objects.leftOut,
     // The first name of a value is its mask, which baselines store.
-    secrets: [...secrets, ...chart.secrets, ...passwordsOf(objects, drafts, chart.values)],
+    secrets: [...secrets, ...passwordsOf(objects, drafts, chart.values)],
     variables: variablesOf(objects.all("Secret"), drafts.map(around)),
     notes: [
       ...standIns.map((one) => notTested(`the real Secret ${one.name} (pods get ${describeStandIn(one)})`)),

@@ -3,6 +3,7 @@
 import { delimiter, join, resolve } from "node:path";
 import type { CommandNode, ExecutableRole, GoRole } from "../../../common/define.ts";
 import { argumentsOf, builtProgram, configOf, executableOf, setupCommandsOf } from "../../../common/native-roles.ts";
+import { withSecretsLearned } from "../../../common/run-secrets.ts";
 import { findExecutable, installationOf } from "../../../executables/files/locate.ts";
 import type { NativeEntry } from "../../orders.ts";
 import type { Launch } from "../child.ts";
@@ -48,7 +49,7 @@ function placeOf(
 
 /** Writes the node's files, and returns those of its `config`. */
 function install({ release, entry, fields, node, folder }: NativeStart): Record<string, string> {
-  const texts = configOf(fields, node, (path) => movePaths(path, folder.path));
+  const texts = withSecretsLearned(configOf(fields, node, (path) => movePaths(path, folder.path)));
   const config = Object.fromEntries(Object.entries(texts).map(([path, text]) => [path, movePaths(text, folder.path)]));
   folder.install({ entry, root: release.files.root, config });
   return config;

@@ -1,11 +1,12 @@
 import { expect, it } from "vitest";
+import { Secrets } from "../../text/secrets.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
-import { masked, maskOf } from "./env-files.ts";
+import { masked } from "./masked-recording.ts";
 
 it("keeps the name of a server in a remark, although a secret is a part of it", () => {
   const remarks = [{ kind: "warning", text: "inventory-db-0 cannot open inventory" }] as const;
   const recording: Partial<PlayedRecording> = { trace: [], history: [], remarks };
-  const mask = maskOf([{ DB: "inventory" }])!;
+  const { mask } = new Secrets([{ DB: "inventory" }]);
   const textWith = (names: string[]): string => masked(recording as PlayedRecording, mask, names).remarks![0]!.text;
   expect(textWith([])).toBe("$DB-db-0 cannot open $DB");
   expect(textWith(["inventory-db-0"])).toBe("inventory-db-0 cannot open $DB");

@@ -1,0 +1,103 @@
+/**
+ * The secrets of `race`. The tests keep the user's environment and read the project's .env files, so those are secrets of the run, as are the
+ * credentials on the command line. A race file has a reference in place of each credential.
+ */
+
+import { readProjectEnvFiles } from "../../hosts/common/env-files.ts";
+import { environmentSecrets, rememberSecrets } from "../../project/output-mask.ts";
+import { maskingOf, withoutSecrets } from "../../run/secrets.ts";
+import { credentialsAmong, credentialsInData, type Variables } from "../../text/credentials.ts";
+import { mapTexts } from "../../text/masked-values.ts";
+import { type Mask, Secrets } from "../../text/secrets.ts";
+import type { SavedRace, SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
+import { UsageError } from "../usage.ts";
+import type { Invocation } from "./flags.ts";
+
+const assignmentOf = (text: string): [name: string, value: string] => text.split(/=(.*)/s, 2) as [string, string];
+
+/** The credentials that another command can find again by their names. */
+const credentialsAround = (envFiles: readonly Variables[]): Variables[] => [
+  ...environmentSecrets(),
+  ...credentialsAmong(envFiles.flatMap((file) => Object.entries(file))),
+];
+
+/** The names in a finding that reports show, even if a variable has one as its value. */
+function namesIn({ race, effects, statements }: SuiteFinding): string[] {
+  const tables = statements.flatMap(({ statement: { reads = [], writes = [] } }) => [...reads, ...writes]);
+  return [race.route, race.test.file, ...effects.map(({ name }) => name), ...tables];
+}
+
+export class RaceSecrets {
+  /** The invocation with references in place of its credentials, for reports and race files. */
+  readonly stored: Invocation;
+  /** For the output of the tests. */
+  readonly mask: Mask;
+  private readonly variables: readonly Variables[];
+  private readonly credentials: Secrets;
+
+  /** `invocation` has its real values. */
+  constructor(invocation: Invocation) {
+    const { command, setup, start, env } = invocation;
+    const envFiles = readProjectEnvFiles(process.cwd());
+    const typed = credentialsInData([Object.fromEntries(env.map(assignmentOf)), command, setup, start]);
+    this.variables = [...environmentSecrets(), ...envFiles, ...typed];
+    this.credentials = new Secrets([...credentialsAround(envFiles), ...typed]);
+    const all = new Secrets(this.variables, { names: [process.cwd()] });
+    this.mask = all.mask;
+    rememberSecrets(all);
+    const { refer } = this.credentials;
+    // A variable is taken from the environment as a whole, under its own name.
+    const storedEnv = env.map((text) => {
+      const [name, value] = assignmentOf(text);
+      return refer(value) === value ? text : `${name}={{secret:${name}}}`;
+    });
+    this.stored = { ...invocation, ...mapTexts({ command, setup, start }, refer), env: storedEnv };
+  }
+
+  maskFinding(finding: SuiteFinding): SuiteFinding {
+    const masked = withoutSecrets(finding, maskingOf(this.variables, { names: namesIn(finding) }));
+    return { ...masked, race: mapTexts(finding.race, this.credentials.refer) };
+  }
+
+  maskResult({ findings, ...rest }: SuiteResult): SuiteResult {
+    const names = [...findings.flatMap(namesIn), ...rest.coverage.operations.map(({ name }) => name), ...rest.dataTables];
+    return {
+      ...withoutSecrets(rest, maskingOf(this.variables, { names })),
+      findings: findings.map((one) => this.maskFinding(one)),
+    };
+  }
+
+  /** A saved race whose test or route has a secret that is not set here is simply not met. */
+  resolveRace(race: SavedRace): SavedRace {
+    return mapTexts(race, (text) => this.credentials.resolve(text, (id) => id));
+  }
+}
+
+/** The invocation of a race file, with the values to which it refers. @throws UsageError if one of them is not set */
+export function withSecretValues(stored: Invocation, file: string): Invocation {
+  if (!JSON.stringify(stored).includes("{{secret:")) return stored;
+  const envFiles = readProjectEnvFiles(process.cwd());
+  const secrets = new Secrets(credentialsAround(envFiles));
+  const lookUp = (name: string): string => {
+    const value = process.env[name] ?? envFiles.find((variables) => Object.hasOwn(variables, name))?.[name];
+    if (value !== undefined) return value;
+    throw new UsageError(
+      `${file}: the command refers to {{secret:${name}}}, which is not set; set ${name} in the environment, or write the value in place of the reference`,
+      "race-file",
+    );
+  };
+  return mapTexts(stored, (text) => secrets.resolve(text, lookUp));
+}
+
+/** Masks output that arrives in pieces. A secret may lie across two of them, so only whole lines pass until `end` is called. */
+export function maskingLines(mask: Mask, write: (text: string) => void): { add(text: string): void; end(): void } {
+  let rest = "";
+  return {
+    add(text) {
+      const end = text.lastIndexOf("\n") + 1;
+      if (end > 0) write(mask(rest + text.slice(0, end)));
+      rest = end > 0 ? text.slice(end) : rest + text;
+    },
+    end: () => write(mask(rest)),
+  };
+}

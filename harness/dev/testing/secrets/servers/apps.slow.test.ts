@@ -1,0 +1,141 @@
+/** No output has a secret that an app gets from an env file, its role, its scenario, a compose file or a chart. */
+
+import { mkdirSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { it } from "vitest";
+import { composeProject } from "../../../../hosts/containers/common/testing/compose-project.ts";
+import { project } from "../../../../hosts/live/testing/project.ts";
+import { expectNoLeaks, forms, secretsFor } from "../leaky-project.ts";
+
+const [simulated, live, page] = [project(), project(), project()];
+const [compose, chart] = [composeProject(), composeProject()];
+const workload = { "unique-ids": { operations: 2, within: "300ms" } };
+
+function writeServer({ write }, seed, lastStep) {
+  const secrets = secretsFor(seed, ["PARTNER", "ROLE_API_KEY", "DB_PASSWORD", "ADMIN_TOKEN"]);
+  write(".env", `PARTNER=\`${secrets.PARTNER}\``);
+  write(
+    "server.js",
+    'import { writeFileSync } from "node:fs";',
+    'import { createServer } from "node:http";',
+    'import { gzipSync } from "node:zlib";',
+    forms,
+    `const { PARTNER, ROLE_API_KEY, DB_PASSWORD, PORT = 3000 } = process.env;
+    const secrets = [PARTNER, ROLE_API_KEY, DB_PASSWORD, process.argv.at(-1)];
+    createServer((_, response) => {
+      for (const secret of secrets) console.log(forms(secret), Buffer.from(secret));
+      const packed = gzipSync(JSON.stringify(secrets));
+      console.log(packed.toString("base64"));
+      writeFileSync("settings.gz", packed);
+      response.writeHead(200, { "content-encoding": "gzip" }).end(packed);
+      ${lastStep}
+    }).listen(Number(PORT));`,
+  );
+  write("s.yaml", JSON.stringify({ app: "./s.app.js", env: { DB_PASSWORD: secrets.DB_PASSWORD }, workload, runs: 1 }));
+  return secrets;
+}
+
+const appWith = (role) => `import { defineApp } from "seedquake/app";
+  export default defineApp({
+    roles: { api: { envFile: "./.env", ${role} } },
+    operate: async (_, { signal }) => (await fetch("http://api:3000/", { signal })).text(),
+  });`;
+
+it("a Node.js server that crashes", { tags: "gate" }, async () => {
+  const secrets = writeServer(
+    simulated,
+    3,
+    'setTimeout(() => { throw new Error("cannot log in with " + secrets.join(" or ")); }, 50);',
+  );
+  const [key, token] = [JSON.stringify(secrets.ROLE_API_KEY), JSON.stringify(secrets.ADMIN_TOKEN)];
+  simulated.write(
+    "s.app.js",
+    appWith(`entry: "./server.js", env: () => ({ ROLE_API_KEY: ${key} }), args: ["--admin-token", ${token}]`),
+  );
+  await expectNoLeaks(simulated, secrets);
+});
+
+it("a real process", async () => {
+  const secrets = writeServer(live, 4, "");
+  const [key, token] = [JSON.stringify(secrets.ROLE_API_KEY), JSON.stringify(secrets.ADMIN_TOKEN)];
+  const env = `env: (node) => ({ PORT: String(node.port("http")), ROLE_API_KEY: ${key} })`;
+  live.write(
+    "s.app.js",
+    appWith(`cwd: ".", ports: { http: 3000 }, command: ["node", "server.js", "--admin-token", ${token}], ${env}`),
+  );
+  await expectNoLeaks(live, secrets, {}, " --live");
+});
+
+it("a page with a WebSocket and storage", async () => {
+  const secrets = secretsFor(5, ["SYNC_TOKEN"]);
+  mkdirSync(join(page.folder, "node_modules"));
+  symlinkSync(join(import.meta.dirname, "../../../../../node_modules/ws"), join(page.folder, "node_modules/ws"));
+  page.write(
+    "page.js",
+    'import { runNode } from "seedquake/node";',
+    forms,
+    `runNode(async (ctx) => {
+      const secret = process.env.SYNC_TOKEN;
+      const socket = new WebSocket("ws://server:3000/");
+      await new Promise((open) => (socket.onopen = open));
+      return {
+        onRequest(request) {
+          const { f, item } = request.op;
+          if (f === "read") return ctx.reply(request, []);
+          socket.send(JSON.stringify({ secret, item }));
+          socket.send(new TextEncoder().encode(secret + item));
+          localStorage.setItem("saved", JSON.stringify({ item, ...forms(secret) }));
+          new BroadcastChannel("tabs").postMessage({ item, ...forms(secret) });
+          ctx.fact("sent", forms(secret));
+          ctx.reply(request, null);
+        },
+      };
+    });`,
+  );
+  page.write(
+    "server.js",
+    'import { WebSocketServer } from "ws";',
+    'new WebSocketServer({ port: 3000, perMessageDeflate: { threshold: 0 } }).on("connection", (socket) => socket.on("error", () => {}));',
+  );
+  const roles = { tab: { page: "./page.js", env: secrets }, server: { entry: "./server.js" } };
+  page.write("s.app.js", 'import { defineApp } from "seedquake/app";', `export default defineApp(${JSON.stringify({ roles })});`);
+  page.write(
+    "s.yaml",
+    "app: ./s.app.js",
+    "workload: { edits: { operations: 2, within: 1s, mix: { add: 1 } } }",
+    "settle: 2s",
+    "runs: 1",
+  );
+  await expectNoLeaks(page, secrets);
+});
+
+/** Prints its arguments and variables, also in base64 and byte by byte, and fails. */
+const script =
+  'for s in "$DB_PASSWORD" "$ADMIN_TOKEN" "$2"; do printf %s "$s" | base64; echo "$s" > /tmp/saved; done; echo "cannot log in with $DB_PASSWORD $ADMIN_TOKEN $2"; exit 1';
+
+it("a compose file with its own passwords", async () => {
+  const secrets = secretsFor(6, ["DB_PASSWORD", "ADMIN_TOKEN", "API_KEY"], true);
+  const command = ["sh", "-c", script.replaceAll("$", () => "$$"), "sh", "--api-key", secrets.API_KEY];
+  const services = {
+    app: { image: "shell", command, environment: { DB_PASSWORD: secrets.DB_PASSWORD, ADMIN_TOKEN: "$ADMIN_TOKEN" } },
+  };
+  compose.describe({ services }, { compose: { file: "./compose.yaml", variables: { ADMIN_TOKEN: secrets.ADMIN_TOKEN } } });
+  await expectNoLeaks(compose, secrets);
+});
+
+it("a chart with passwords among its values", async () => {
+  const secrets = secretsFor(7, ["DB_PASSWORD", "ADMIN_TOKEN", "API_KEY"], true);
+  const env = [
+    { name: "DB_PASSWORD", value: "{{ .Values.db.password }}" },
+    { name: "ADMIN_TOKEN", value: "{{ .Values.adminToken }}" },
+  ];
+  const containers = [{ name: "app", image: "shell", command: ["sh", "-c", script, "sh", "--api-key", secrets.API_KEY], env }];
+  const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "app" }, spec: { containers, restartPolicy: "Never" } };
+  chart.write("chart/Chart.yaml", "apiVersion: v2", "name: leaky", "version: 1.0.0");
+  chart.write("chart/values.yaml", JSON.stringify({ db: { password: secrets.DB_PASSWORD } }));
+  chart.write("chart/templates/pod.yaml", JSON.stringify(pod));
+  chart.write("own.yaml", JSON.stringify({ adminToken: secrets.ADMIN_TOKEN }));
+  const kubernetes = { chart: "./chart", values: ["./own.yaml"] };
+  chart.write("s.yaml", JSON.stringify({ kubernetes, images: ["./images.tar"], workload: { "exit-status": {} }, runs: 1 }));
+  await expectNoLeaks(chart, secrets);
+});

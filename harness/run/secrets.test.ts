@@ -1,0 +1,44 @@
+import { brotliCompressSync, deflateRawSync, gzipSync } from "node:zlib";
+import { expect, it } from "vitest";
+import { leaksIn } from "../text/testing/leaks.ts";
+import { maskingOf, withoutSecrets } from "./secrets.ts";
+
+const secret = "Bc3jklMn-Df4pqrSt-Gh5uvwXy";
+const masking = maskingOf([{ API_KEY: secret }]);
+const text = JSON.stringify({ key: secret, item: "redFox", padding: "a".repeat(50) });
+
+it("keeps the inputs of a run, even if a password is part of a path", () => {
+  const inputs = { processor: "any", programs: { initdb: "/opt/warehouse/bin/initdb" }, files: {} };
+  const result = withoutSecrets({ inputs, sentence: "logs in with warehouse" }, maskingOf([{ PASSWORD: "warehouse" }]));
+  expect(result).toEqual({ inputs, sentence: "logs in with $PASSWORD" });
+});
+
+it("keeps the words that say what a record is, but no secret in such a field", () => {
+  const record = { kind: "send", outcome: "fail", message: { kind: "send", id: secret, n: 4711 }, output: "fail" };
+  const masked = withoutSecrets(record, maskingOf([{ A_PASSWORD: "send", B_PASSWORD: "fail", PIN: "4711", API_KEY: secret }]));
+  expect(masked).toEqual({ ...record, message: { kind: "send", id: "$API_KEY", n: 4711 }, output: "$B_PASSWORD" });
+});
+
+it.each([
+  ["a Uint8Array", new TextEncoder().encode(text)],
+  ["a list of bytes", [...Buffer.from(text)]],
+  ["a Uint8Array that has been JSON", { ...new TextEncoder().encode(text) }],
+  ["a key", { [secret]: 1 }],
+  ["gzip in a Uint8Array", new Uint8Array(gzipSync(text))],
+  ["Brotli in a list", [...brotliCompressSync(text)]],
+  ["deflate in base64", deflateRawSync(text).toString("base64")],
+  ["gzip in a string", `HTTP/1.1 200 OK\r\n\r\n${gzipSync(text).toString("latin1")}`],
+])("hides a secret in %s", (_, data) => {
+  const result = { trace: [{ kind: "fact", data: { data } }] };
+  expect(leaksIn(JSON.stringify(result), secret)).not.toEqual([]);
+  expect(leaksIn(JSON.stringify(withoutSecrets(result, masking)), secret)).toEqual([]);
+});
+
+it("keeps the length and the words of binary data, and all of it if the system has no secrets", () => {
+  const result = {
+    trace: [{ value: { bytes: "\x01\x02ab\x80redFox\x00" } }],
+    history: [{ output: new Uint8Array([1, 2, 3, 4]) }],
+  };
+  expect(withoutSecrets(result, masking)).toEqual({ ...result, trace: [{ value: { bytes: "\x1a\x1a\x1a\x1a\x1aredFox\x1a" } }] });
+  expect(withoutSecrets(result, maskingOf([], { outer: [{ GITHUB_TOKEN: secret }] }))).toEqual(result);
+});

@@ -1,0 +1,53 @@
+import { expect, it } from "vitest";
+import { namesCredential } from "./credential-names.ts";
+import { credentialsAmong, credentialsInArguments, credentialsInCode, credentialsInData } from "./credentials.ts";
+
+const words = (text) => text.trim().split(/\s+/);
+
+it.each(
+  words(`DB_PASSWORD PGPASSWORD MYSQL_PWD requirepass auth.secretKey x-api-key STRIPE_KEY OPENAI_API_KEY_2 AWS_ACCESS_KEY_ID
+  SECRET_KEY_BASE GITHUB_TOKEN TOKEN_FOR_BILLING npm_config__authToken SLACK_WEBHOOK_URL JWT_SECRET HASH_SALT GITHUB_PAT user[password]
+  Authorization cookie passwords.anna STRIPE_KEY_LIVE`),
+)("%s is the name of a credential", (name) => expect(namesCredential(name)).toBe(true));
+
+it.each(
+  words(`PWD OLDPWD PATH SSH_AUTH_SOCK PASSWORD_FILE TOKEN_URL TOKEN_TTL MAX_TOKENS PARTITION_KEY Idempotency-Key SONAR_PROJECT_KEY author
+  keyword SPIN proxy_pass existingSecret POSTGRES_HOST_AUTH_METHOD XDG_SESSION_ID ALLOW_EMPTY_PASSWORD KEY_PREFIX`),
+)("%s is not", (name) => expect(namesCredential(name)).toBe(false));
+
+it("finds credentials by name, and inside other values", () => {
+  const found = credentialsAmong(
+    Object.entries({
+      API_KEY: "/Zk3+abc",
+      PIN: 4711,
+      DATABASE_URL: "postgres://app:plum-tree@db/shop?sslpassword=pear-tree&x=1",
+      JAVA_OPTS: "-Xmx1g -Ddb.password=fig-tree",
+      TOKEN: "/run/secrets/token",
+      DB_PASSWORD: `\${OTHER}`,
+      key: "account",
+      HOST: "db.internal",
+    }),
+  );
+  expect(found.flatMap(Object.values).sort()).toEqual(["/Zk3+abc", "4711", "fig-tree", "pear-tree", "plum-tree"]);
+});
+
+it.each([
+  [["serve", "--api-key", "plum tree", "--port", "1"], "plum tree"],
+  [["serve", "--password=plum-tree"], "plum-tree"],
+  [["redis-cli", "-h", "db", "-a", "plum-tree", "ping"], "plum-tree"],
+  [["sh", "-c", "mysql -uroot -pplum-tree shop"], "plum-tree"],
+  [["curl", "-u", "anna:plum-tree", "localhost"], "plum-tree"],
+  [["curl", "-H", "Authorization: Bearer plum-tree"], "plum-tree"],
+])("finds the credential in %j", (command, secret) => {
+  expect(credentialsInArguments(command).flatMap(Object.values)).toContain(secret);
+});
+
+it("takes no option for a credential", () => {
+  expect(credentialsInData({ args: ["--auth", "--verbose", "--token-ttl", "3600"] })).toEqual([]);
+});
+
+it("finds only quoted credentials in code", () => {
+  expect(credentialsInCode('const password = user.password;\nconst env = { API_KEY: "plum-tree", port: 1 };')).toEqual([
+    { API_KEY: "plum-tree" },
+  ]);
+});

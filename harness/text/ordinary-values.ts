@@ -1,0 +1,34 @@
+/** Recognizes values that reports contain for other reasons, so that masking them everywhere would garble a report. */
+
+/** Well-known default passwords, the names of common software and settings, and the words of seedquake's own reports. */
+const commonWords: ReadonlySet<string> = new Set(
+  `admin administrator root user username guest test testing tester example default password passwd pass secret token key changeme dummy
+  postgres postgresql pgsql mysql mariadb mongo mongodb redis valkey rabbitmq kafka nats etcd minio minioadmin sqlite elastic elasticsearch
+  consul vault nginx docker node nodejs linux localhost local host http https tcp udp grpc amqp smtp ws wss api app application web www db data
+  database development production staging debug info warn warning error verbose true false none null enabled disabled required optional
+  basic bearer header cookie session memory file files public private internal external standalone cluster primary replica master leader
+  follower server servers service client clients worker workers queue cache store storage backend frontend network system process json text
+  read write value values message messages request response timeout connection invalid valid unknown failed failure success crash restart
+  partition scenario scenarios report reports seedquake us eu east west central utf`.split(/\s+/),
+);
+
+/** A shorter text, or a shorter number, occurs by chance. */
+const shortest = { text: 6, number: 8 };
+
+export const isCommonWord = (value: string): boolean => commonWords.has(value.toLowerCase());
+
+/** Whether the value is a short number, or a short text that could be a word, an id or an amount, such as "time", "o123" or "50ms". */
+export function isShort(value: string): boolean {
+  if (/^\d+$/.test(value)) return value.length < shortest.number;
+  return value.length < shortest.text && /^(?:[A-Z]?[a-z]*|[A-Z]+)[\d.-]*(?:[a-z]{1,2}|%)?$/.test(value);
+}
+
+/** Whether the value has only common words and small numbers, as `http://localhost:3000` and `us-east-1` do. */
+export function hasOnlyCommonWords(value: string): boolean {
+  return value.split(/[\s.:/_-]+/).every((word) => /^\d{0,5}$/.test(word) || isCommonWord(word));
+}
+
+/** Whether the value is a part of one of the names that reports show anyway. A value that looks generated never is, as in `POST /hooks/k3x9q`. */
+export function isPartOfName(value: string, names: readonly string[]): boolean {
+  return /^\/?(?:(?:[A-Z]?[a-z]{1,16}|[A-Z]{1,8})\d?(?:[-_./]|$))+\d?$/.test(value) && names.some((name) => name.includes(value));
+}

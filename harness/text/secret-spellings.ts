@@ -1,0 +1,101 @@
+/** The parts of a secret value, and the ways in which programs write them. */
+
+import { isCredential } from "./credentials.ts";
+
+/** A text may be cut in the middle of a value, so a beginning or end of this length counts as the value. */
+export const shortestPart = 12;
+/** A regular expression cannot hold a text of any length, so a longer value is found by its pieces. */
+export const longestWhole = 4_000;
+/** The value of a variable that is not named like a credential, such as "true" or "3000", is a secret only from this length on. */
+const shortestOther = 8;
+
+export const inRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+const inHex = (text: string): string => Buffer.from(text).toString("hex");
+
+/** The characters of base64 that depend on this text alone, if `offset` bytes precede it. Too few would match by chance, and give the text itself. */
+function inBase64(text: string, offset: number, encoding: "base64" | "base64url" = "base64"): string {
+  const bytes = Buffer.concat([Buffer.alloc(offset), Buffer.from(text)]);
+  const own = bytes.toString(encoding).slice(Math.ceil((offset * 4) / 3), Math.floor((bytes.length * 4) / 3));
+  return own.length >= shortestOther ? own : text;
+}
+
+/** By the suffix that a reference to the encoded value has. Stored files contain these suffixes. */
+export const encodings: Readonly<Record<string, (text: string) => string>> = {
+  "": (text) => text,
+  ":json": inJson,
+  ":json-twice": (text) => inJson(inJson(text)),
+  ":url": encodeURIComponent,
+  ":form": (text) => new URLSearchParams({ "": text }).toString().slice(1),
+  ":bytes": (text) => Buffer.from(text).toString("latin1"),
+  ":uri": encodeURI,
+  ":base64": (text) => inBase64(text, 0),
+  ":base64-1": (text) => inBase64(text, 1),
+  ":base64-2": (text) => inBase64(text, 2),
+  ":base64url": (text) => inBase64(text, 0, "base64url"),
+  ":base64url-1": (text) => inBase64(text, 1, "base64url"),
+  ":base64url-2": (text) => inBase64(text, 2, "base64url"),
+  ":hex": inHex,
+  ":hex-upper": (text) => inHex(text).toUpperCase(),
+  ":utf16": (text) => Buffer.from(text, "utf16le").toString("latin1").replace(/\0$/, ""),
+};
+
+const namedEntities: Readonly<Record<string, string>> = { "&": "amp", "<": "lt", ">": "gt", '"': "quot", "'": "apos" };
+const letterEscapes: Readonly<Record<string, string>> = { "\n": "n", "\r": "r", "\t": "t" };
+
+/**
+ * Matches a secret in which any sign is escaped for HTML, JSON, a URL, a shell or SQL. Libraries escape different characters, and each level of
+ * quoting adds backslashes, so each sign has its alternatives. Undefined for a secret without signs.
+ */
+export function escapedPattern(secret: string): RegExp | undefined {
+  if (/^\w*$/.test(secret)) return undefined;
+  const source = secret.replace(/\\+|\W/gu, (sign) => {
+    if (sign.startsWith("\\")) return `(?:\\\\+|(?:%(?:25)?5[cC]|&#92;)+)`;
+    const code = sign.codePointAt(0)!;
+    const anyCase = (hex: string): string => hex.replace(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`);
+    const hex = anyCase(code.toString(16));
+    const bytes = anyCase(inHex(sign)).replace(/(?:\d|\[..\]){2}/g, "(?:%(?:25)?|\\\\+x)$&");
+    const name = namedEntities[sign] ?? "[A-Za-z]{2,8}";
+    const own = sign === "'" ? "'(?:\\\\+''|'+)?" : sign === " " ? "[ +]" : inRegExp(sign);
+    const letter = Object.hasOwn(letterEscapes, sign) ? `|\\\\+${letterEscapes[sign]}` : "";
+    return `(?:&(?:amp;)?(?:#0*${code}|#[xX]0*${hex}|${name});|\\\\+u0*${hex}|${bytes}${letter}|\\\\{0,8}${own})`;
+  });
+  return new RegExp(source, "g");
+}
+
+/** A part of a variable's value that is secret by itself. */
+export interface SecretPart {
+  /** What a reference adds to the variable's name: "", ".password" or ".line2". */
+  readonly suffix: string;
+  readonly text: string;
+  /** False if the part is secret only because of where its variable comes from, such as a .env file. */
+  readonly isCredential: boolean;
+}
+
+/** The value itself, the password in a URL, and the lines of a PEM key. */
+export function partsOf(name: string, value: string): SecretPart[] {
+  if (/^(?:true|false|none|null)$/i.test(value)) return [];
+  const password = /^[a-z][\w+.-]*:\/\/[^:/@]*:(.{4,})@/.exec(value)?.[1];
+  // A user without a password is a key, as in the DSN of Sentry, unless it is as short as a name.
+  const user = /^[a-z][\w+.-]*:\/\/([^:/@]{16,}):?@/.exec(value)?.[1];
+  const isNamed = isCredential(name, value);
+  // Drivers hold the password without its escapes.
+  const decoded = (text: string): string => new URLSearchParams(`p=${text.replace(/[&+]/g, encodeURIComponent)}`).get("p")!;
+  const part = (suffix: string, text: string, isCredential = true): SecretPart => ({ suffix, text, isCredential });
+  const lines = value.includes("\n") ? value.split("\n") : [];
+  const escaped = password ?? (isNamed ? value : "");
+  return [
+    ...(decoded(escaped) === escaped ? [] : [part(".decoded-password", decoded(escaped))]),
+    ...(isNamed || value.length >= shortestOther ? [part("", value, isNamed)] : []),
+    ...(password === undefined ? [] : [part(".password", password)]),
+    ...(user === undefined ? [] : [part(".user", user)]),
+    ...lines.flatMap((line, i) => (line.length >= shortestPart ? part(`.line${i + 1}`, line, isNamed) : [])),
+  ].flatMap(withPieces);
+}
+
+/** The last piece takes the rest, so that none is short. */
+function withPieces(whole: SecretPart): SecretPart[] {
+  if (whole.text.length <= longestWhole) return [whole];
+  const pieces = [...whole.text.matchAll(/.{1,1999}$|.{1000}/gsu)];
+  return [whole, ...pieces.map(([text], i) => ({ ...whole, suffix: `${whole.suffix}.piece${i + 1}`, text }))];
+}
