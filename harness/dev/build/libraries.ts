@@ -26,7 +26,6 @@ export const onDemandLibraries: readonly string[] = [
   "postal-mime",
   "proper-lockfile",
   "protobufjs",
-  "tinyglobby",
   "tough-cookie",
 ];
 
