@@ -28,6 +28,7 @@ export const codes = [
   "nothing-checked",
   "goal-not-reached",
   "stale",
+  "not-reproduced",
   "not-attributed",
   "not-judged",
   "fault-model-exceeded",

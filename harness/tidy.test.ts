@@ -109,14 +109,14 @@ const knowServers: Readonly<Record<string, string>> = {
   planner: "common/context strategies/long-outage variations",
   scenario: `docs/json-schema docs/reference explicit judge load outline schema strategies text/write user-files
     values/moments values/tolerated-kinds values/versions`,
-  run: `alerts failure/fingerprint failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
+  run: `alerts failure/reproduce failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
     failure/shrink/simpler failure/shrink/times failure/signature failure/identity kinds metrics/figures
     metrics/holders metrics/kinds prepare reruns reruns/caches run secrets`,
   project: "inputs start-check user-bundle user-modules",
   campaign: `campaign dispatch executors/executor executors/pool executors/tasks executors/this-thread
-    executors/worker expectation baseline/collect/missing-bugs baseline/collect/remeasure baseline/figures baseline/fixed journal/merge journal/slices
+    executors/worker expectation baseline/collect/remeasure baseline/figures journal/merge journal/slices
     journal/writer kinds queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
-    run-campaign suite tally tested unfinished-runs verdict`,
+    suite tally tested unfinished-runs verdict`,
   report: `cause/faults/steps cause/headline cause/kinds cause/stall/index cause/stall/suspect
     failure/log failure/story html/logs-part html/model html/run-page html/suite-page page/run page/suite/suite
     reported-run reporters/console reporters/console-pass reporters/console-tested reporters/markdown
@@ -146,7 +146,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/suite.ts": "time-outs of suites",
   "harness/campaign/tally.ts": "waits for threads",
   "harness/campaign/findings/analyses.ts": "waits for threads",
-  "harness/campaign/servers/findings/changed-inputs.ts": "waits for threads",
+  "harness/campaign/findings/saved-runs.ts": "waits for threads",
   "harness/campaign/queue/checkout.ts": "files",
   "harness/campaign/queue/connection.ts": "the network",
   "harness/campaign/queue/coordinator.ts": "the network",

@@ -22,6 +22,7 @@ import { checkRealProcesses } from "./project/start-check.ts";
 import { failureLines, noPaint, reportedFailures } from "./report/index.ts";
 import { argument } from "./report/words/names.ts";
 import { baselineLines, gateReason, gateVerdict } from "./report/words/sentences.ts";
+import { earlierVersionLine } from "./report/words/tested.ts";
 import { writeRun } from "./report/write.ts";
 import type { Catalogue } from "./scenario/index.ts";
 import { withoutCommands } from "./text/data.ts";
@@ -121,7 +122,7 @@ async function judge(
   const ran = await runCampaign(executor, scenario, catalogue, { baseSeed, runs, shrink: "unexpected", interrupted });
   const campaign = interrupted() ? ran : await gate.examine(ran, executor, catalogue, interrupted);
   const compared = gate.setting([campaign]);
-  const notes = baselineLines(compared);
+  const notes = [...baselineLines(compared), ...earlierVersionLine(campaign)];
   if (campaign.verdict === "as expected" || compared.baseline?.known.has(campaign) === true) return { notes, files: [] };
   const how = { ...setting(catalogue, out, [campaign]), ...compared, paint: noPaint };
   const reason = gateReason(campaign, how);

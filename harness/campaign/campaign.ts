@@ -5,8 +5,8 @@ import type { Coverage } from "../check/coverage.ts";
 import type { Disruption } from "../check/servers/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { Failure } from "../run/failure/failure.ts";
+import type { Reproduction } from "../run/failure/reproduce.ts";
 import type { CampaignMetrics } from "../run/metrics/totals.ts";
-import type { NearbySearch } from "../run/servers/failure/nearby.ts";
 import type { Unusable } from "../scenario/saved-runs.ts";
 import type { CountedRemark } from "../sim/model/remarks.ts";
 import type { SimulationCosts } from "../worlds/reasons.ts";
@@ -68,7 +68,7 @@ export interface Campaign {
   /** With a baseline that has other seeds: set if those were run again, and have given exactly the recorded runs. */
   readonly isUnchanged?: true;
   /** With a baseline: what the counterexamples of executables do now, for known bugs that no seed has shown. */
-  readonly searches?: ReadonlyMap<Example, NearbySearch | Unusable>;
+  readonly searches?: ReadonlyMap<Example, Reproduction | Unusable>;
   /** With a baseline that has other seeds: the figures that those give now. */
   readonly remeasured?: Remeasured;
   /** Invariants whose monitors observed no fact, message or response in any run; absent when there is none. */

@@ -4,6 +4,7 @@ import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts"
 import { describeExtent } from "../run/metrics/extent.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
+import { isFromOtherEdition } from "../scenario/stored/edition.ts";
 import { type CountedRemark, foldRemarks, maxRemarks, type RemarkKind, remarkKinds } from "../sim/model/remarks.ts";
 import { countOf } from "../text/count.ts";
 import { definedFields, unlessEmpty } from "../text/fields.ts";
@@ -25,6 +26,7 @@ export function notesOf(
   const isPass = outcome.invalid === 0 && (outcome.valid > 0 || outcome.runs === 0) && scenario.explicit === undefined;
   const ofKind = campaignKindOf(prepared).notes(prepared, outcome, isPass);
   const notes = [
+    outcome.invalid === 0 && earlierVersionNotes(scenario),
     ofKind.first,
     scenario.notes,
     ofKind.onClient,
@@ -42,6 +44,18 @@ export function notesOf(
     ofKind.untested,
   ].flatMap((list) => list || []);
   return definedFields({ guarantee: ofKind.guarantee, notes: unlessEmpty(notes), statistics: ofKind.statistics });
+}
+
+/** The warning on a saved failure of another edition that passes. There is none for the variations of a regression, which would repeat it. */
+export function earlierVersionWarning(scenario: Scenario): string | undefined {
+  if (!isFromOtherEdition(scenario) || scenario.variations !== undefined) return undefined;
+  const listed = scenario.recorded?.search?.suite ?? scenario.file;
+  return `saved by an earlier version, so its bug may be fixed, or may be out of its plan's reach; if it is fixed, save it again by running ${listed} with --save`;
+}
+
+function earlierVersionNotes(scenario: Scenario): string[] {
+  const text = earlierVersionWarning(scenario);
+  return text === undefined ? [] : [warning(text)];
 }
 
 function extentNotes({ limits, longestOutageUs }: Scenario, { metrics: { extent } }: Outcome): string[] {

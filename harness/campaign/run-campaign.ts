@@ -8,9 +8,9 @@ import type { Scenario } from "../worlds/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending, Steps } from "./dispatch.ts";
 import type { Executor, ShrinkProgress } from "./executors/executor.ts";
+import { withReproduction } from "./findings/saved-runs.ts";
 import { withUnconfirmed } from "./findings/unconfirmed.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
-import { withNearbySearch } from "./servers/findings/changed-inputs.ts";
 import { withSimulationCosts } from "./simulation-costs.ts";
 import { runBatch, runSingle, shrinkFailure, unlessHung } from "./unfinished-runs.ts";
 
@@ -25,7 +25,7 @@ export function runCampaign(
   options: CampaignOptions,
 ): Promise<Campaign> {
   return withSimulationCosts(executor, (metered) =>
-    withNearbySearch(metered, scenario, options, (one, own) => driveLoop(metered, one, catalogue, own)),
+    withReproduction(metered, scenario, options, (one, own) => driveLoop(metered, one, catalogue, own)),
   );
 }
 

@@ -46,7 +46,7 @@ export function openScenario(what: string): OpenedScenario {
   throw new LoadError(`${what}: expected a scenario file, found nothing; ${suggestFile(what)}`, "no-such-file");
 }
 
-interface LoadedScenario {
+export interface LoadedScenario {
   readonly file: string;
   readonly catalogue: Catalogue;
   readonly scenario: Scenario;

@@ -41,6 +41,11 @@ function announceKept(kept: string, folder: string): void {
   complain(`note: ${kept} was kept, because it was edited or is from an earlier version; the new report is in ${folder}`);
 }
 
+/** A counterexample that is shrunk further keeps the name of its first scenario. */
+function foundIn(origin: Scenario | undefined): Pick<Scenario, "foundIn"> {
+  return origin === undefined || origin.explicit !== undefined ? {} : { foundIn: { file: origin.file, case: origin.case } };
+}
+
 function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): string | undefined {
   if (check === alertsCheck && scenario.observe !== undefined) return alertsDemand;
   const system = catalogue.protocols.find(({ name }) => name === scenario.protocol);
@@ -80,11 +85,12 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
       const workload = (roundTrip && named?.forRoundTrip?.(roundTrip)) ?? named;
       return workload && { ...workload, describe: describeWithMaintenance(workload) };
     },
-    yaml: (scenario) => {
+    yaml: (scenario, origin) => {
       const violation = violations.get(scenario);
       if (violation === undefined) return counterexampleText(scenario, catalogue);
       const { check, sentence } = violation;
-      return counterexampleText(withViolatedCheck(scenario, check), catalogue, [`${check} is violated: ${sentence}`]);
+      const marked = { ...withViolatedCheck(scenario, check), ...foundIn(origin) };
+      return counterexampleText(marked, catalogue, [`${check} is violated: ${sentence}`]);
     },
     recordOf: (origin, { scenario, violation, run }) =>
       recordOf(origin, withStableCrashPoints(scenario, run.trace, catalogue), violation, catalogue),

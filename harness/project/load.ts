@@ -20,6 +20,7 @@ import {
 } from "../scenario/index.ts";
 import { outlineScenarios } from "../scenario/outline.ts";
 import { type FailureRecord, loadRecord } from "../scenario/saved-runs.ts";
+import { withSearch } from "../scenario/suite.ts";
 import { readYaml } from "../scenario/text/yaml.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { workloads as coreWorkloads } from "../workloads/index.ts";
@@ -232,7 +233,7 @@ function readRegression(one: ListedRegression, catalogue: Catalogue): Scenario {
   const record = { scenario: fullName(origin), file: originPath, case: own, check, run, options, extraSettleUs };
   const loaded = loadRecord(record, origin, catalogue);
   if ("error" in loaded) return ownCopy(`its run does not fit ${originPath}: ${loaded.error}`);
-  return { ...loaded, file: path, name: head.name, description: head.description };
+  return withSearch({ ...loaded, file: path, name: head.name, description: head.description }, { origin });
 }
 
 /** The files in the order in which they run: suites first, as they hold what has failed before; what one names does not run by itself as well. */

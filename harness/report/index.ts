@@ -23,8 +23,8 @@ import { raceFileName } from "./words/names.ts";
 /** The smallest scenario that still fails, for `seedquake replay`. */
 const counterexampleFile: RunFile = {
   name: "counterexample.yaml",
-  render: ({ failure }, { yaml }) =>
-    failure === undefined || failure.fromTest !== undefined ? undefined : yaml(failure.scenario),
+  render: ({ failure, isCounterexample, scenario, origin }, { yaml }) =>
+    (failure === undefined ? isCounterexample === true : failure.fromTest === undefined) ? yaml(scenario, origin) : undefined,
 };
 
 /** The same for a finding of `seedquake race`. */

@@ -24,6 +24,8 @@ export interface ReportedRun {
   readonly folder: string;
   /** The folder that it would have had, if the user had not edited the report in there. */
   readonly keptFolder?: string;
+  /** Whether its scenario is written as a counterexample, although it is not a failure of a campaign. */
+  readonly isCounterexample?: boolean;
   /** Present when it is a failure of a campaign. */
   readonly failure?: Failure;
   /** The parts that the violation needs, and its point of no return. Only for an explicit plan. */

@@ -42,8 +42,8 @@ export interface Setting extends MissingPartSink, FolderUse {
   readonly consentFlag?: string;
   /** The words of the workload of this name. */
   readonly words: (workload: string, roundTrip?: Scenario["roundTrip"]) => Words;
-  /** An explicit scenario as the YAML that replays it. */
-  readonly yaml: (scenario: Scenario) => string;
+  /** An explicit scenario as the YAML that replays it. `origin` is the scenario that has found it. */
+  readonly yaml: (scenario: Scenario, origin?: Scenario) => string;
   /** What a check demands, in a sentence: for an invariant, its theorem. Undefined for a check that does not say. */
   readonly demands: (scenario: Scenario, check: string) => string | undefined;
   /** What the scenario's mutant does wrong, in a sentence. */

@@ -24,6 +24,7 @@ import { isBound } from "./values/limits.ts";
 const keys = [
   "edition",
   "violated",
+  "found-in",
   "seed",
   "boot-seed",
   "skip-starts",

@@ -8,6 +8,7 @@ const keys = {
   format: "file",
   edition: "file",
   violated: "file",
+  "found-in": "file",
   description: "case",
   aliases: "both",
   claim: "file",

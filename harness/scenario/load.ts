@@ -147,7 +147,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     stop();
     return {
       ...scenario,
-      ...definedFields({ edition: written.edition, violated: written.violated }),
+      ...definedFields({ edition: written.edition, violated: written.violated, foundIn: written["found-in"] }),
       explicit: { seed: written.seed!, plan },
       ...(written.inputs && { inputs: written.inputs }),
     };

@@ -316,6 +316,14 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "places",
     ).optional(),
     ...versionKeys,
+    "found-in": doc(
+      z.strictObject({
+        file: doc(z.string().min(1), "Its path, relative to the working directory."),
+        case: doc(z.string().min(1), "Its case, if it has several.").optional(),
+      }),
+      "Counterexamples: the scenario that found it. If the plan passes in a later edition, `replay` also tries a few seeds of that scenario.",
+      { file: "scenarios/raft.yaml" },
+    ).optional(),
     ...seedKeys,
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
     plan: doc(z.array(planned), "Explicit scenarios: every operation of every client.").optional(),
@@ -328,7 +336,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
         ).optional(),
         files: doc(z.record(z.string(), z.string()), "The hash of each file, by its path on the simulated machine."),
       }),
-      "Explicit scenarios: what the executables read when it was saved. If that has changed and the plan passes, nearby runs are searched.",
+      "Explicit scenarios: what the executables read when it was saved. If that has changed and the plan passes, its variations are searched.",
     ).optional(),
   } satisfies Record<Exclude<Key, "cases" | "matrix">, z.ZodType>);
 }

@@ -8,13 +8,14 @@ import { definedFields } from "../text/fields.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { parseDuration } from "../text/units.ts";
 import { duration } from "../text/units-schema.ts";
-import type { Scenario } from "../worlds/scenario.ts";
+import type { SavedRunSearch, Scenario } from "../worlds/scenario.ts";
 import { type Catalogue, protocolOf, worldOf } from "./catalogue.ts";
 import { doc } from "./fields.ts";
 import { matchSchema } from "./problems/match-schema.ts";
 import { formatProblem, type Path, type Report, ScenarioError, type ScenarioProblem } from "./problems/problems.ts";
 import { type SavedRun, savedOptionsSchema } from "./saved-runs.ts";
 import { checkInNote } from "./stored/check-in-note.ts";
+import { isFromOtherEdition } from "./stored/edition.ts";
 import { readYaml } from "./text/yaml.ts";
 
 /** The default of `around`, in runs. */
@@ -160,7 +161,7 @@ export function regressionScenarios(
   const description = was === undefined ? scenario.description : `${was}: ${scenario.description}`;
   // Minima and limits are meant for the original campaign.
   const { claim: _claim, ...rest } = scenario;
-  const base: Scenario = {
+  const plain: Scenario = {
     ...rest,
     description,
     ...(violated !== undefined && { recorded: { ...scenario.recorded, violated, ...(check !== undefined && { check }) } }),
@@ -169,6 +170,9 @@ export function regressionScenarios(
     reach: [],
     ...(one.expect === "valid" ? { expect: { kind: "valid" } } : {}),
   };
+  // The last of the runs around it is the saved run itself.
+  const skippedVariations = plain.expect.kind === "valid" && around > 1 ? around - 1 : 0;
+  const base = withSearch(plain, { suite, longestUs, skippedVariations });
   const reach = one.stale === "fail" ? one.reach : [];
   const needsEffect = one.stale === "fail" && ({ failsIfStale: true } as const);
   const replay: Scenario = { ...base, from: seed, runs: 1, regression: true };
@@ -185,6 +189,12 @@ export function regressionScenarios(
     ];
   // The variations end with the saved run, so together they have all the evidence.
   return [replay, { ...nearby, reach, ...needsEffect }];
+}
+
+/** Adds settings for the search of run/failure/reproduce.ts, if the saved run may need that search. */
+export function withSearch(saved: Scenario, settings: SavedRunSearch): Scenario {
+  if (!isFromOtherEdition(saved) && saved.inputs === undefined) return saved;
+  return { ...saved, recorded: { ...saved.recorded, search: { ...saved.recorded?.search, ...settings } } };
 }
 
 /** A suite file's text with one more regression; `text` is undefined for a new one. */

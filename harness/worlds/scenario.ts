@@ -271,6 +271,8 @@ export interface Scenario {
   readonly edition?: number;
   /** For a counterexample: the check that its run violated when it was saved. Absent in a plan that is not known to have failed. */
   readonly violated?: string;
+  /** For a counterexample: the scenario that found it, with a path relative to the working directory. */
+  readonly foundIn?: { readonly file: string; readonly case?: string | undefined };
   /** For a counterexample of executables: what its run read when it was saved. */
   readonly inputs?: RunInputs | undefined;
   /** 1-based line of the case, or of the protocol key, for annotations. */
@@ -290,6 +292,21 @@ export interface RecordedFailure {
   readonly longestUs?: Readonly<Record<string, number>> | undefined;
   /** It comes from the summary of the last run, and no suite lists it. */
   readonly isLastFailed?: true;
+  /** The settings of the search that reproduces it. See run/failure/reproduce.ts. */
+  readonly search?: SavedRunSearch;
+  /** Set on the run that this search has found in place of the saved one. `isSeed`: it is a seed of the origin, and not a variation. */
+  readonly replaced?: { readonly isSeed: boolean; readonly isFromOtherEdition: boolean };
+}
+
+export interface SavedRunSearch {
+  /** The scenario that found the failure, as it is now. */
+  readonly origin?: Scenario | undefined;
+  /** By the name of a fault: how long a variation may make it, in µs. Without this field, no fault gets longer. */
+  readonly longestUs?: Readonly<Record<string, number>> | undefined;
+  /** So many variations are left out at the start, because a campaign runs them. */
+  readonly skippedVariations?: number;
+  /** For a regression: the file that lists it. */
+  readonly suite?: string;
 }
 
 /** What is known of a scenario before its app has been built. */

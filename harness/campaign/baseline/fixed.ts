@@ -6,7 +6,7 @@
  * is also not missing if the campaign could not have shown it.
  */
 
-import { changesNote, describeSearch } from "../../run/servers/failure/nearby.ts";
+import { changesNote, describeSearch } from "../../run/failure/reproduce-words.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
 import {

@@ -5,6 +5,7 @@ import { failure, tracedForReport } from "../../run/failure/failure.ts";
 import { fingerprint, recurrence } from "../../run/failure/fingerprint.ts";
 import { FirstRuns } from "../../run/failure/leaked-state.ts";
 import { survey, trial } from "../../run/failure/mutation.ts";
+import { reproduce } from "../../run/failure/reproduce.ts";
 import { unfinishedFailure } from "../../run/failure/unfinished.ts";
 import { type DryRuns, prepare, prepareSharing } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
@@ -77,6 +78,8 @@ export class TaskRunner {
         return stoppable(outside.interrupted, () => fingerprint(this.prepared(task.scenario)));
       case "recurrence":
         return stoppable(outside.interrupted, () => recurrence(this.prepared(task.scenario), task));
+      case "reproduce":
+        return stoppable(outside.interrupted, () => reproduce(this.prepared(task.scenario), this.catalogue, task.exact));
       case "plan":
         return this.prepared(task.scenario).plan(task.seed);
       case "find":

@@ -4,6 +4,7 @@ import type { FailureAnalysis } from "../../run/failure/analysis.ts";
 import type { FailureTask, FoundFailure } from "../../run/failure/failure.ts";
 import type { Fingerprint, FingerprintTask, Recurrence, RecurrenceTask } from "../../run/failure/fingerprint.ts";
 import type { SurveyResult, SurveyTask, Trial, TrialTask } from "../../run/failure/mutation.ts";
+import type { ReproduceTask, Reproduction } from "../../run/failure/reproduce.ts";
 import type { UnfinishedTask } from "../../run/failure/unfinished.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
 import type { Searched } from "../../run/timed-search.ts";
@@ -83,6 +84,7 @@ export type Task =
   | WhyTask
   | FingerprintTask
   | RecurrenceTask
+  | ReproduceTask
   | BatchTask
   | FailureTask
   | UnfinishedTask
@@ -105,6 +107,7 @@ interface Results extends ServerResults {
   readonly why: FailureAnalysis;
   readonly fingerprint: Fingerprint | undefined;
   readonly recurrence: Recurrence | undefined;
+  readonly reproduce: Reproduction | undefined;
   readonly survey: SurveyResult;
   readonly trial: Trial;
 }
@@ -125,7 +128,7 @@ const reasonsByKind: Readonly<Record<Task["kind"], Reason>> = {
   why: "explain",
   fingerprint: "compare",
   recurrence: "compare",
-  nearby: "compare",
+  reproduce: "compare",
   observe: "dry-run",
   survey: "plan",
   trial: "seed",

@@ -2,10 +2,8 @@
 
 import { checkRepetition, runAgain } from "../../run/failure/forensics.ts";
 import type { Run } from "../../run/run.ts";
-import { type NearbySearch, type NearbyTask, searchNearby } from "../../run/servers/failure/nearby.ts";
 import { type Observation, type ObserveTask, observe } from "../../run/servers/observe.ts";
 import { type CutResult, type CutTask, tryCut } from "../../run/servers/shrink/cut-tasks.ts";
-import { stoppable } from "../../run/stoppable.ts";
 import type { CampaignTask, TaskContext } from "../executors/task-context.ts";
 import { isPast, withDeadline } from "../executors/task-observer.ts";
 import { unrepeatedStart } from "./broken-set-up.ts";
@@ -31,11 +29,10 @@ export interface DivergenceTask extends CampaignTask {
 }
 
 export type SingleRunTask = DryRunTask | RepetitionTask | DivergenceTask;
-export type ServerTask = SingleRunTask | CutTask | NearbyTask | ObserveTask;
+export type ServerTask = SingleRunTask | CutTask | ObserveTask;
 
 export interface ServerResults extends Readonly<Record<SingleRunTask["kind"], Run | undefined>> {
   readonly cut: CutResult;
-  readonly nearby: NearbySearch | undefined;
   readonly observe: Observation;
 }
 
@@ -50,8 +47,6 @@ export function doServerTask(task: ServerTask, context: TaskContext): ServerResu
       return afterPlanning(task, context, () => checkRepetition(prepared, task.first, task.second));
     case "cut":
       return tryCut(prepared, catalogue, task, withDeadline(task.untilMs, outside));
-    case "nearby":
-      return stoppable(outside.interrupted, () => searchNearby(prepared, task));
     case "observe":
       return observe(prepared, () => isPast(task.untilMs, outside), task.urls);
   }

@@ -3,9 +3,9 @@
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { failureOfUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
+import { unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
-import { type RecordedDigest, readRecorded } from "../../project/load.ts";
+import { readRecorded } from "../../project/load.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat, inFreeFolder } from "../../report/reported-run.ts";
 import { wordsOf } from "../../report/reporter.ts";
@@ -19,23 +19,15 @@ import { visible } from "../../report/words/text.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import type { FailureAnalysis } from "../../run/failure/analysis.ts";
-import { isUnfinished, withoutTrace } from "../../run/failure/unfinished.ts";
+import { isUnfinished } from "../../run/failure/unfinished.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
-import type { Run, TracedRun } from "../../run/run.ts";
+import type { Run } from "../../run/run.ts";
 import { withSecrets } from "../../run/secrets.ts";
 import { rootSeed } from "../../run/seeds.ts";
-import { changesNote, changesSince, describeSearch, whyUnsearched } from "../../run/servers/failure/nearby.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
-import {
-  asExplicit,
-  type Catalogue,
-  fullName,
-  mutationExpected,
-  type Scenario,
-  type StrategyName,
-  workloadOf,
-} from "../../scenario/index.ts";
+import { asExplicit, fullName, mutationExpected, type Scenario, type StrategyName, workloadOf } from "../../scenario/index.ts";
 import { failureRecordSchema } from "../../scenario/saved-runs.ts";
+import { isFromOtherEdition } from "../../scenario/stored/edition.ts";
 import { isLate, parseMutation } from "../../sim/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
@@ -51,7 +43,9 @@ import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { type InspectFlags, inspectingFlagOf, inspectOptions, needsLinuxServers } from "./inspect/flags.ts";
 import { loadLive, replayLive, usualTries } from "./live.ts";
+import { withOrigin } from "./origin.ts";
 import { disruptionLines, exceedsLimit, verdictLine, violationLines } from "./output.ts";
+import { runAgain, runOrReproduce, type SearchedReplay } from "./replayed-run.ts";
 import { replayUntil } from "./until.ts";
 
 interface ReplayFlags extends InspectFlags {
@@ -132,81 +126,6 @@ function analyse(executor: Executor, scenario: Scenario, { futures }: ReplayFlag
   return unlessHung(executor.submit({ kind: "why", scenario, futures }));
 }
 
-interface Replayed {
-  readonly bare: Run;
-  readonly traced: TracedRun;
-  /** The explicit scenario of a run that cannot come to its end. */
-  readonly halted?: Scenario;
-}
-
-interface ReplayOptions {
-  readonly explains?: boolean;
-  readonly recorded?: RecordedDigest | undefined;
-  /** Also for executables, whose traced run otherwise serves as the repetition. */
-  readonly repeatsBatch?: boolean;
-}
-
-/** These violations show only between runs or after one, or keep it from ending. */
-const needsBatch = /^(?:determinism|async|endless|out-of-memory|code-threw)$/;
-
-/** The run with its trace. Unless that repeats a recorded failure, it is also made as a campaign makes it, which checks determinism. */
-async function runAgain(
-  executor: Executor,
-  scenario: Scenario,
-  seed: number,
-  catalogue: Catalogue,
-  { explains = false, recorded, repeatsBatch = false }: ReplayOptions = {},
-): Promise<Replayed> {
-  const { repeats, policy } = worldOf(protocolOf(scenario, catalogue));
-  // The related runs of a protocol are few and short, and its story needs them to name a stale write.
-  const trace = { kind: "trace", scenario, seed, seeksNearest: explains || policy.kind === "protocol" } as const;
-  const once = policy.hasExecutables && !repeatsBatch;
-  const check = Object(recorded?.failure).violation?.check;
-  const first = typeof check === "string" && !needsBatch.test(check) ? await unlessHung(executor.submit(trace)) : undefined;
-  if (first !== undefined && first.digest === recorded?.digest && first.violation?.check === check)
-    return { bare: first, traced: first };
-  const [bare] = (repeats && (await runBatch(executor, { kind: "batch", scenario, firstSeed: seed, count: 1, once }))) || [];
-  if (bare?.unknownCode === "out-of-memory")
-    return { bare, traced: withoutTrace(bare, { operations: [], faults: [], healAtUs: 0 }) };
-  if (bare !== undefined && isUnfinished(bare)) {
-    const { run, scenario: halted } = await failureOfUnfinished(executor, scenario, bare, catalogue);
-    return { bare: run, traced: run, halted };
-  }
-  const traced = first ?? (await executor.submit(trace));
-  if (once && bare !== undefined && bare.digest !== traced.digest)
-    return runAgain(executor, scenario, seed, catalogue, { explains, repeatsBatch: true });
-  return { bare: bare ?? traced, traced };
-}
-
-interface NearReplay extends Replayed {
-  /** Those of the run that is shown, which is a nearby one if only that fails. */
-  readonly scenario: Scenario;
-  readonly seed: number;
-  /** Which inputs have changed since the counterexample was saved, and what the nearby runs have shown. */
-  readonly changed?: string;
-  /** The search of nearby runs did not finish or none of them passed, so a pass says too little. */
-  readonly isUnsearched?: boolean;
-}
-
-/** Like `runAgain`. If the inputs of a counterexample have changed and it does not fail, nearby runs are searched. */
-async function runAgainOrNearby(
-  executor: Executor,
-  scenario: Scenario,
-  seed: number,
-  catalogue: Catalogue,
-  options: ReplayOptions,
-): Promise<NearReplay> {
-  const saved = { ...(await runAgain(executor, scenario, seed, catalogue, options)), scenario, seed };
-  const changes = changesSince(scenario, saved.bare);
-  if (changes === undefined) return saved;
-  if (saved.bare.violation !== undefined) return { ...saved, changed: changesNote(changes) };
-  const search = await unlessHung(executor.submit({ kind: "nearby", scenario, exact: saved.bare }));
-  const changed = `${changesNote(changes)}; ${search === undefined ? "the search of nearby runs did not finish" : describeSearch(search)}`;
-  if (search?.found === undefined) return { ...saved, changed, isUnsearched: whyUnsearched(search) !== undefined };
-  const nearby = { scenario: search.found.scenario, seed: search.found.scenario.explicit!.seed };
-  return { ...(await runAgain(executor, nearby.scenario, nearby.seed, catalogue, options)), ...nearby, changed };
-}
-
 function withMutation(scenario: Scenario, mutation: string | undefined): Scenario {
   if (mutation === undefined) return scenario;
   if (parseMutation(mutation) === undefined) throw new UsageError(`--mutation ${mutation}: ${mutationExpected}`, "mutation-id");
@@ -220,7 +139,11 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   if (raceFile !== undefined) return (await import("../race/replay-race.ts")).replayRace(raceFile, flags);
   const inspectsRun = flags.until !== undefined || inspects !== undefined;
   const loaded = flags.live === true ? await loadLive(what, flags.case) : await loadNamed(what, flags.case, false, inspectsRun);
-  const { file, catalogue, scenario: written } = loaded;
+  const {
+    file,
+    catalogue,
+    scenario: written,
+  } = inspectsRun || flags.live === true ? loaded : await withOrigin(loaded, flags.out);
   const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
   // A missing secret is reported here, as a worker would report it as an internal error.
   withSecrets(scenario, catalogue);
@@ -253,10 +176,11 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const explains = flags.explain === true || flags.futures !== undefined;
   // An earlier report describes the run without the mutation.
   const earlier = flags.mutation === undefined && repeats ? readRecorded(file, scenario, seed, flags.out) : undefined;
-  const makeRun = (executor: Executor): Promise<NearReplay> =>
-    runAgainOrNearby(executor, scenario, seed, catalogue, { explains, recorded: earlier });
+  const isOld = isFromOtherEdition(scenario);
+  const makeRun = (executor: Executor): Promise<SearchedReplay> =>
+    runOrReproduce(executor, scenario, seed, catalogue, { explains, recorded: earlier });
   return withExecutor({ ...workers, reportsWarnings: true }, async (executor) => {
-    const { bare, traced, halted, scenario, seed, changed, isUnsearched } = await makeRun(executor);
+    const { bare, traced, halted, scenario, seed, changed, isNew, isUnsearched } = await makeRun(executor);
     const { logLevel } = flags;
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
@@ -300,16 +224,19 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       out(runCosts(metricsOf(traced.trace, traced.history, traced.samples, traced.virtualUs)));
     }
     // The folder gets its own name, so that the campaign's report is not overwritten.
-    const reported = inFreeFolder({ ...alone, folder: `${alone.folder}.replay`, why }, how);
+    const reported = inFreeFolder({ ...alone, folder: `${alone.folder}.replay`, why, isCounterexample: isNew === true }, how);
     writeRun(flags.out, reported, how);
     const page = inFolder(how.out, reported.folder, "report.html");
-    if (violation === undefined) {
+    if (violation === undefined && isOld && bare.verdict === "valid" && !exceedsLimit(alone)) {
+      out(`${paint("yellow", "not reproduced")} (seed ${seed}, digest ${bare.digest}); report ${page}`);
+    } else if (violation === undefined) {
       for (const line of [verdictLine(bare, seed, page, exceedsLimit(alone)), ...lastLinesOf(traced)]) out(line);
     } else {
       const isMinimal = scenario.explicit !== undefined || workloadOf(scenario, catalogue).isMinimal?.(traced.plan.operations);
       // `run` has no --mutation.
       if (isMinimal !== true && flags.mutation === undefined) out(`shrink    ${paint("cyan", shrinkCommand(scenario, seed))}`);
       out(`report    ${page}`);
+      if (isNew === true) out(`new file  ${inFolder(how.out, reported.folder, "counterexample.yaml")}`);
     }
     for (const note of scenario.notes ?? []) out(`note: ${note}`);
     for (const remark of bare.remarks ?? []) out(remarkLine(remark));
@@ -329,8 +256,12 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
         return exit.undecided;
       }
     }
+    if (isOld && violation === undefined && !exceedsLimit(alone)) {
+      complain("the bug may be fixed, or may be out of this plan's reach; to confirm a fix, run its scenario", "not-reproduced");
+      return exit.undecided;
+    }
     // The moment at which the memory runs out depends on the machine, and a nondeterministic run has no fixed digest.
-    const isExplained = changed !== undefined && violation !== undefined && earlier?.digest !== bare.digest;
+    const isExplained = (isOld || (changed !== undefined && violation !== undefined)) && earlier?.digest !== bare.digest;
     const recorded = ["out-of-memory", "determinism"].includes(violation?.check ?? "") || isExplained ? undefined : earlier;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       const other = `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}`;

@@ -146,7 +146,10 @@ function addOtherFlags(command: Command): void {
       ).argParser(duration),
     )
     .option("--suggest", "after a scenario has passed, print invariants that held in all its runs and in fresh ones")
-    .option("--save", "save failures in scenarios/regressions/, which are run first from then on")
+    .option(
+      "--save",
+      "save failures in scenarios/regressions/, which are run first from then on; also save those of an earlier version again",
+    )
     .option("--ledger <file>", "the file that records which seeds were run (default: ledger.jsonl in the reports folder)")
     .option("--live", "run apps on real processes, and include the scenarios of a folder that need them")
     .option("--resume", "continue an interrupted run from the journal in the reports folder");

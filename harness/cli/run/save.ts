@@ -18,6 +18,7 @@ import { formatUs } from "../../text/units.ts";
 import { counterexampleText } from "../counterexample-text.ts";
 import { UsageError } from "../usage.ts";
 import type { BaselineGate } from "./baseline.ts";
+import { hasNewPlan, saveAgain } from "./save-again.ts";
 
 /** The suite file, and the folder for its counterexamples. */
 const suite = "scenarios/regressions.yaml";
@@ -43,24 +44,25 @@ interface FoundBug {
 
 /** Saves the unexpected failures that are new, or all during an update: the regression of a known bug fails the next run. Returns one line for each. */
 export function saveFailures(campaigns: readonly Campaign[], gate: BaselineGate, catalogue: Catalogue): readonly string[] {
-  return campaigns.flatMap((campaign) => {
+  const saved = campaigns.flatMap((campaign) => {
     const { scenario, failures } = campaign;
+    if (scenario.regression === true && !hasNewPlan(campaign, campaigns)) return [];
     const maybeKnown = gate.maybeKnownIn(campaign);
     return failures
-      .filter(
-        ({ violation, unconfirmed }) => unconfirmed !== true && !isExpected(scenario, violation) && scenario.regression !== true,
-      )
+      .filter(({ violation, unconfirmed }) => unconfirmed !== true && !isExpected(scenario, violation))
       .map((failure) => {
         const { scenario: explicit, violation, run, seed } = failure;
         const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
         if (maybeKnown.includes(failure)) return `not saved, because it may be a bug that the baseline lists: ${was}`;
         const name = folderName(scenario, idOf(failure));
         if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;
-        const { file } = saveRegression(name, explicit, { origin: scenario, violation, run, was }, catalogue);
+        const origin = scenario.recorded?.search?.origin ?? scenario;
+        const { file } = saveRegression(name, explicit, { origin, violation, run, was }, catalogue);
         const advice = gate.isUpdate ? ", and fails until the bug is fixed or --update-baseline records the regression too" : "";
         return `saved as ${file}; \`seedquake run\` runs it first from now on (${suite})${advice}`;
       });
   });
+  return [...saved, ...saveAgain(campaigns)];
 }
 
 function regressionFile(name: string): string {

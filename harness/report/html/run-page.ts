@@ -71,7 +71,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     description: origin.description,
     about: aboutRows(reported, setting),
     commands: commands(reported, setting),
-    ...(scenario.explicit === undefined ? {} : part("yaml", () => setting.yaml(scenario))),
+    ...(scenario.explicit === undefined ? {} : part("yaml", () => setting.yaml(scenario, origin))),
     ...(cause === undefined ? {} : { cause: causePart(cause) }),
     story: { steps: storyStepsOf(steps), left },
     ...(source === undefined ? {} : part("sources", () => sourcePart(trace, cause, source))),

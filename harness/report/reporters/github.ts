@@ -20,7 +20,7 @@ import {
   whyNotRun,
 } from "../words/sentences.ts";
 import { describeSkipped } from "../words/skipped.ts";
-import { testedLines } from "../words/tested.ts";
+import { earlierVersionLine, testedLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
 
 type Command = "error" | "warning" | "notice";
@@ -102,10 +102,13 @@ export function github(suite: Suite, setting: Setting): string {
     ...wrong.filter((campaign) => isGood(standing(campaign, setting))),
   ];
   const { baseline } = setting;
+  const savedEarlier = campaigns.flatMap(earlierVersionLine);
   const isRace = campaigns.some(({ scenario }) => scenario.testCommand !== undefined);
   const lines = [
     ...inOrder.map(lineOf),
     ...skipAnnotations(skipped, setting),
+    // GitHub shows only ten warnings, so these share one.
+    ...(savedEarlier.length === 0 ? [] : [formatCommand("warning", {}, savedEarlier.join("\n"))]),
     ...(notRun.length === 0 ? [] : [formatCommand("warning", {}, `${count(notRun.length, "scenario")} ${whyNotRun(suite)}`)]),
     ...(baseline?.fixed ?? []).map((entry) =>
       formatCommand(

@@ -18,6 +18,7 @@ import {
   standing,
 } from "../words/sentences.ts";
 import { describeSkipped } from "../words/skipped.ts";
+import { earlierVersionLine } from "../words/tested.ts";
 import { json } from "../words/text.ts";
 import { fromRoot } from "./github.ts";
 import { junit } from "./junit.ts";
@@ -117,10 +118,22 @@ function skipFinding(skipped: SkippedScenario, setting: Setting): object {
   };
 }
 
+function earlierVersionFindings(campaign: Campaign, setting: Setting): object[] {
+  const { scenario } = campaign;
+  return earlierVersionLine(campaign).map((description) => ({
+    description,
+    check_name: "seedquake/earlier-version",
+    fingerprint: fingerprint({ scenario: fullName(scenario), verdict: "inconclusive", check: "earlier-version" }),
+    severity: "info",
+    location: { path: fromRoot(scenario.file, setting), lines: { begin: 1 } },
+  }));
+}
+
 export function codeQuality({ campaigns, skipped = [] }: Suite, setting: Setting): string {
   const reported = reportedFailures(campaigns, setting);
   const all = [
     ...campaigns.flatMap((campaign) => findings(campaign, reported, setting)),
+    ...campaigns.flatMap((campaign) => earlierVersionFindings(campaign, setting)),
     ...skipped.map((one) => skipFinding(one, setting)),
   ];
   return `${json(all, 2)}\n`;

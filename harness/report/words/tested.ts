@@ -1,8 +1,10 @@
 /** Words what a search tested and what it did not, for all reporters: warnings, the totals, gaps, and routine notes. */
 
 import type { Campaign } from "../../campaign/campaign.ts";
+import { earlierVersionWarning } from "../../campaign/notes.ts";
 import { codeGapsOf, describeCoverage, describeLine } from "../../check/coverage.ts";
 import { groupNotes, unplannedExit } from "../../text/notes.ts";
+import { fullName } from "../../worlds/scenario.ts";
 import { count, visible } from "./text.ts";
 
 type Tested = Pick<Campaign, "coverage" | "notes" | "statistics">;
@@ -63,4 +65,10 @@ export function testedLines(campaign: Tested): string[] {
     ...gapLists(campaign).flat(),
     ...noteLines(campaign),
   ];
+}
+
+/** For reporters that show nothing else of a campaign that passes: the warning that an earlier version has saved it, if it has one. */
+export function earlierVersionLine({ scenario, verdict, invalid }: Campaign): string[] {
+  const text = verdict === "as expected" && invalid === 0 ? earlierVersionWarning(scenario) : undefined;
+  return text === undefined ? [] : [`${fullName(scenario)}: ${text}`];
 }

@@ -7,12 +7,12 @@ import { finish, hashText } from "../../sim/index.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { typeOf } from "../../sim/trace/moments.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
-import { retimed } from "../../worlds/servers/postponed.ts";
 import type { Prepared } from "../prepared.ts";
 import type { TracedRun, Violation } from "../run.ts";
 import { runOnce, runTraced } from "../simulate.ts";
 import { violationShape } from "./identity.ts";
 import { awaitedName } from "./regression.ts";
+import { runVariations } from "./reproduce.ts";
 import { preparedFor } from "./shrink/search.ts";
 
 export interface Fingerprint {
@@ -56,9 +56,6 @@ export type Recurrence = "recurs" | "gone" | "retimed" | "stale";
 const maxTimers = 8;
 const maxNames = 24;
 const variationsForNames = 6;
-export const maxVariations = { usual: 96, costly: 12 };
-/** No further variation is run after this many events. */
-const maxEvents = 300_000;
 /** A variation may lack this share of the known steps, as it meets other timeouts and retries. */
 const maxMissingShare = 0.2;
 
@@ -90,28 +87,24 @@ export function recurrence(prepared: Prepared, { shape, known, isExact }: Recurr
     if (!known.needsFaults || !failsWithoutFaults(prepared, shape)) return "recurs";
     return isRetimed(known, exact) ? "retimed" : "gone";
   }
-  const count = prepared.world.policy.analysisRuns === "few" ? maxVariations.costly : maxVariations.usual;
-  // After a rebuild of an executable, the exact run says too little for the search to be cut short.
-  const eventLimit = prepared.world.policy.hasExecutables ? Number.POSITIVE_INFINITY : maxEvents;
-  for (let i = 1, events = 0; i <= count && events < eventLimit; i++) {
-    const varied = variation(prepared, i);
-    const run = runOnce(varied, varied.scenario.explicit!.seed);
-    events += run.events;
+  for (const { prepared: varied, run } of runVariations(prepared, exact))
     if (hasShape(run.violation, shape) && takesKnownSteps(traceOf(varied))) return "recurs";
-  }
   if (isRenamed) return "stale";
   return isRetimed(known, exact) ? "retimed" : "gone";
 }
 
 /** Whether a known message or fact has given way to another. For an older fingerprint, only a fault that waits for it can tell. */
-function hasOtherNames(prepared: Prepared, { names }: Fingerprint, { trace, plan }: TracedRun): boolean {
+function hasOtherNames(prepared: Prepared, { names }: Fingerprint, exact: TracedRun): boolean {
+  const { trace, plan } = exact;
   const now = namesIn(trace);
   if (names !== undefined && (names.length === maxNames || [...now].every((name) => names.includes(name)))) return false;
   let missing = (names ?? plan.faults.flatMap((fault) => awaitedName(fault) ?? [])).filter((name) => !now.has(name));
   // Other timing alone may have kept a message from being sent.
-  for (let i = 1; i <= variationsForNames && missing.length > 0; i++) {
-    const others = namesIn(traceOf(variation(prepared, i)).trace);
+  if (missing.length === 0) return false;
+  for (const { number, prepared: varied } of runVariations(prepared, exact)) {
+    const others = namesIn(traceOf(varied).trace);
     missing = missing.filter((name) => !others.has(name));
+    if (missing.length === 0 || number === variationsForNames) break;
   }
   return missing.length > 0;
 }
@@ -150,29 +143,6 @@ function withPlan(prepared: Prepared, plan: Plan, networkSeed: number): Prepared
 function failsWithoutFaults(prepared: Prepared, shape: string): boolean {
   const { plan, seed } = prepared.scenario.explicit!;
   return hasShape(runOnce(withPlan(prepared, { ...plan, faults: [] }, seed), seed).violation, shape);
-}
-
-/** In turn: other random numbers, all times stretched by a factor from 0.5 to 2, and both. `keepsFaultsShort`: no fault gets longer. */
-export function variation(prepared: Prepared, index: number, { keepsFaultsShort = false } = {}): Prepared {
-  const { plan, seed } = prepared.scenario.explicit!;
-  // Successive factors spread evenly, and most are near 1.
-  const offset = ((index * 618) % 1_000) / 500 - 1;
-  const change = offset * Math.abs(offset);
-  const factor = index % 3 === 1 ? 1 : change < 0 ? 1 / (1 - change) : 1 + change;
-  const stretch = (us: number): number => Math.round(us * factor);
-  const duration = (us: number): number => (keepsFaultsShort ? Math.min(us, stretch(us)) : stretch(us));
-  const stretched: Plan = {
-    ...plan,
-    operations: plan.operations.map((operation) => ({ ...operation, atUs: stretch(operation.atUs) })),
-    faults: plan.faults.map((fault) => ({
-      ...retimed(fault, stretch),
-      ...(fault.forUs !== undefined && { forUs: duration(fault.forUs) }),
-    })),
-    healAtUs: stretch(plan.healAtUs),
-    // Changed code may elect another leader in the saved boot.
-    bootSeed: index % 3 === 2 ? plan.bootSeed : undefined,
-  };
-  return withPlan(prepared, stretched, index % 3 === 2 ? seed : seed + index);
 }
 
 function hash(text: string, digits: number): string {

@@ -58,7 +58,7 @@ export function recordOf(
     const longestUs = longestDurations(origin, counterexample, catalogue);
     return { scenario: fullName(origin), file: origin.file, case: origin.case, check, longestUs, ...saved };
   }
-  const { isLastFailed: _isLastFailed, longestUs = {}, ...earlier } = recorded!;
+  const { isLastFailed: _isLastFailed, search: _search, replaced: _replaced, longestUs = {}, ...earlier } = recorded!;
   const names = counterexample.faults.map(({ id }) => itemOf(id));
   const remaining = Object.fromEntries(Object.entries(longestUs).filter(([name]) => names.includes(name)));
   return { ...(earlier as FailureRecord), check, longestUs: remaining, run: saved.run };

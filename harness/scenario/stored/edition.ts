@@ -9,3 +9,18 @@ export const edition = 15;
 export function withViolatedCheck(explicit: Scenario, check: string): Scenario {
   return { ...explicit, edition, violated: check };
 }
+
+/** The check that a counterexample or a regression violated when it was saved, if that is known. */
+export function statedCheck({ recorded, violated }: Scenario): string | undefined {
+  return recorded?.violated ?? violated;
+}
+
+/**
+ * Whether this is a failure that another edition has saved, so that a pass of its plan does not show a fix. A plan that was written by hand
+ * is not known to have failed, and a run of `--last-failed` is followed by its failing seeds anyway.
+ */
+export function isFromOtherEdition(scenario: Scenario): boolean {
+  const { explicit, recorded } = scenario;
+  const hasFailed = (statedCheck(scenario) ?? recorded?.scenario) !== undefined && recorded?.isLastFailed !== true;
+  return explicit !== undefined && scenario.edition !== edition && hasFailed;
+}

@@ -2,7 +2,7 @@
 
 import type { Protocol } from "../../protocol.ts";
 import type { RunInputs } from "../../sim/servers/inputs.ts";
-import { unlessEmpty } from "../../text/fields.ts";
+import { definedFields, unlessEmpty } from "../../text/fields.ts";
 import { flow } from "../../text/flow.ts";
 import { formatShare, formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -48,6 +48,7 @@ export function writeExplicit(
   add("format", currentFormat);
   add("edition", scenario.edition);
   add("violated", scenario.violated);
+  add("found-in", scenario.foundIn && definedFields(scenario.foundIn));
   add("description", scenario.description);
   const platformOf = (app: string): object | undefined => {
     const keys = catalogue.own?.platformApps?.[app];

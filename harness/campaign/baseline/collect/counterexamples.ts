@@ -2,6 +2,7 @@
 
 import { type Fingerprint, missingShare, type Recurrence } from "../../../run/failure/fingerprint.ts";
 import { qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
+import { longestDurations } from "../../../run/failure/regression.ts";
 import { shapeIn } from "../../../run/failure/signature.ts";
 import { shapeOfSymptom } from "../../../run/failure/symptom.ts";
 import { withKnown } from "../../../run/known-findings.ts";
@@ -140,7 +141,10 @@ export class Comparer {
   /** Releases up to 0.10.0 did not save how Linux servers had started, so `start` is the default. */
   private load(example: Example, start: Scenario["start"]): Scenario | Unusable {
     const run = { ...(start && { start }), ...example.run };
-    return loadSavedRun({ ...example, run }, this.campaign.scenario, this.runner.catalogue);
+    const { scenario } = this.campaign;
+    const loaded = loadSavedRun({ ...example, run }, scenario, this.runner.catalogue);
+    if ("error" in loaded) return loaded;
+    return { ...loaded, recorded: { search: { longestUs: longestDurations(scenario, loaded, this.runner.catalogue) } } };
   }
 
   private async recurrenceOf(known: Recorded, start?: Scenario["start"]): Promise<Recurrence | Unusable> {

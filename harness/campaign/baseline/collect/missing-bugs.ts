@@ -1,9 +1,9 @@
 /** Looks for the known bugs that no failure of a campaign has shown. The seeds may have missed them by chance. */
 
-import { qualifiedCheck } from "../../../run/failure/identity.ts";
+import { bareCheck, qualifiedCheck } from "../../../run/failure/identity.ts";
+import type { Reproduction } from "../../../run/failure/reproduce.ts";
 import { shapeIn } from "../../../run/failure/signature.ts";
 import { isAfterLoss, plainSymptom, shapeOfSymptom } from "../../../run/failure/symptom.ts";
-import type { NearbySearch } from "../../../run/servers/failure/nearby.ts";
 import { loadSavedRun, type Unusable } from "../../../scenario/saved-runs.ts";
 import { edition } from "../../../scenario/stored/edition.ts";
 import { countOf } from "../../../text/count.ts";
@@ -156,7 +156,7 @@ async function whyNotFixed(entry: BaselineEntry, { searches }: Campaign, compare
 export async function withSearches(runner: Runner, campaign: Campaign, known: readonly BaselineEntry[]): Promise<Campaign> {
   const { scenario, failures, evidence, runs } = campaign;
   if (scenario.live === true || runs === 0) return campaign;
-  const searches = new Map<Example, NearbySearch | Unusable>();
+  const searches = new Map<Example, Reproduction | Unusable>();
   for (const { check, example } of known) {
     if (example?.run["inputs"] === undefined) continue;
     const showsIt = (failure: Failure): boolean => {
@@ -165,7 +165,8 @@ export async function withSearches(runner: Runner, campaign: Campaign, known: re
     };
     if (failures.some(showsIt)) continue;
     const saved = loadSavedRun(example, scenario, runner.catalogue);
-    const search = "error" in saved ? saved : await runner.task({ kind: "nearby", scenario: saved, check });
+    const search =
+      "error" in saved ? saved : await runner.task({ kind: "reproduce", scenario: { ...saved, violated: bareCheck(check!) } });
     searches.set(example, search ?? unfinished);
   }
   return searches.size === 0 ? campaign : { ...campaign, searches };

@@ -17,15 +17,16 @@ function isOtherCheck({ recorded }: Scenario, kind: string | undefined): boolean
 }
 
 /**
- * A run that --last-failed repeats has the known bugs of its scenario, and a regression has those of other checks. Their symptoms apply,
- * but not their seeds or rates.
+ * A run that --last-failed repeats has the known bugs of its scenario, and so has a seed of that scenario which the search of a regression
+ * has found. A regression has the known bugs of other checks. Their symptoms apply, but not their seeds or rates.
  */
 export function inheritedEntries({ scenario, verdict }: Campaign, entries: readonly BaselineEntry[]): BaselineEntry[] {
-  const { scenario: origin, isLastFailed } = scenario.recorded ?? {};
+  const { scenario: origin, isLastFailed, replaced } = scenario.recorded ?? {};
   if (origin === undefined || verdict !== "violation") return [];
   const entriesOf = (name: string): BaselineEntry[] => entries.filter((entry) => entry.scenario === name);
   const own = entriesOf(fullName(scenario));
-  const ofOrigin = entriesOf(origin).filter(({ check }) => isLastFailed === true || isOtherCheck(scenario, check));
+  const isRunOfOrigin = isLastFailed === true || replaced?.isSeed === true;
+  const ofOrigin = entriesOf(origin).filter(({ check }) => isRunOfOrigin || isOtherCheck(scenario, check));
   // Where the end of a process has cut the recorded run short, only its variations have shown what follows.
   const ofVariations = own.some(({ service }) => service !== undefined) ? entriesOf(`${fullName(scenario)}.around`) : [];
   return [...ofOrigin, ...ofVariations]

@@ -2,10 +2,11 @@
 
 import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
 import type { RecordedDigest } from "../../../project/load.ts";
+import { changesSince, reproduce } from "../../../run/failure/reproduce.ts";
+import { changesNote, describeSearch } from "../../../run/failure/reproduce-words.ts";
 import { prepare } from "../../../run/prepare.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import type { TracedRun } from "../../../run/run.ts";
-import { changesNote, changesSince, describeSearch, searchNearby } from "../../../run/servers/failure/nearby.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import type { Catalogue } from "../../../scenario/catalogue.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";
@@ -41,9 +42,9 @@ export function previewRun(scenario: Scenario, seed: number, { catalogue, tools,
   const { digest, violation } = saved.whole;
   const changes = changesSince(scenario, saved.whole);
   if (changes !== undefined) {
-    const search = searchNearby(saved.prepared, { kind: "nearby", scenario, exact: saved.whole });
+    const search = reproduce(saved.prepared, catalogue, saved.whole);
     const note = `${changesNote(changes)}; ${describeSearch(search)}`;
-    const nearby = search.runs > 0 ? search.found?.scenario : undefined;
+    const nearby = search.found?.stage === "plan" ? undefined : search.found?.scenario;
     if (nearby === undefined) return { ...saved, note };
     return { ...runWhole(prepare(nearby, catalogue), nearby.explicit!.seed, tools), note: `${note}, and that run is shown` };
   }

@@ -105,8 +105,7 @@ describe("a saved failure of an executable", () => {
 
   it("is found in a nearby run if a rebuild only hides it", () => {
     build("-DBUGGY_PARITY=1");
-    const found =
-      /saved: \/app\/server; the saved plan passes, but nearby run \d+ of 12, which has other timing, violates linearizable/;
+    const found = /saved: \/app\/server; the saved plan passes, but variation \d+, which has other timing, violates linearizable/;
     expect(seedquake(`replay ${file}`)).toMatchObject({ status: 1, said: expect.stringMatching(found) });
     const { status, said } = seedquake("run scenarios --shrink none");
     expect([status, said]).toEqual([1, expect.stringMatching(found)]);
@@ -125,10 +124,10 @@ describe("a saved failure of an executable", () => {
 
   it("passes as a regression once the bug is gone, and says what was tried", () => {
     build();
-    const passed = /saved: \/app\/server; the saved plan passes, and 12 of 12 nearby runs with other timing passed/;
+    const passed = /saved: \/app\/server; the saved plan passes, and 50 of 50 further runs passed/;
     const regression = seedquake("run scenarios");
     expect(regression).toMatchObject({ status: 0, said: expect.stringMatching(passed) });
-    expect(regression.runs).toHaveLength(2 + 12);
+    expect(regression.runs).toHaveLength(2 + 50);
     const replayed = seedquake(`replay ${file}`);
     expect(replayed).toMatchObject({ status: 3, said: expect.stringMatching(passed) });
     // The last update has recorded the seeds that failed with that build.
