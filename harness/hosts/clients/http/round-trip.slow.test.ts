@@ -29,6 +29,10 @@ def respond(head, body):
     valid = [one for one in sessions if "expires" not in mode or time.time() < float(one) + 40]
     if "login" in mode and not any("s=" + one in head for one in valid): return "302 Found\r\nLocation: /login", ""
     if "strict" in mode and "\r\nOrigin:" in head: return "403 Forbidden", ""
+    if "token" in mode and head.startswith("GET / "): return "200 OK", '<form method=post><input type=hidden name=t value="x&plus;y"><input name=v>'
+    if "token" in mode and head.startswith("POST"):
+        if "t=x%2By" not in body: return "403 Forbidden", ""
+        body = body.split("v=")[1].split("&")[0]
     if head.startswith("POST"):
         fails = "refuses" in mode and len(lines("starts")) > 1 and time.time() < began + 2
         if not fails: add("jobs", body); due.append((time.time() + 0.3, body))
@@ -120,6 +124,11 @@ it("has no verdict if a missing write has got only the redirect of a failed form
 it("blames the loss of such a write if no fault had preceded it", async () => {
   const { status, said } = await runWith({ MODE: "form refuses forgets" });
   expect([status, said]).toEqual([1, expect.stringMatching(/writes were lost after web stopped/)]);
+});
+
+it("sends the hidden field of a form, with the HTML parser that the package ships", async () => {
+  const { status, said } = await runWith({ MODE: "token" }, { write: { post: "/", form: { v: "$value" } } });
+  expect(status, said).toBe(0);
 });
 
 it("lets a limit allow losses", async () => {
