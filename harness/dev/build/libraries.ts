@@ -109,7 +109,7 @@ export async function linkClients(): Promise<void> {
   };
   for (const source of globSync("harness/hosts/clients/**/*.ts", { ignore: ["**/*.test.ts", "**/testing/**"] })) {
     const text = readFileSync(source, "utf8");
-    if (!onDemandLibraries.some((name) => text.includes(` from "${name}";`))) continue;
+    if (!/^import (?!type )[^;]* from "(?!\.|node:)/m.test(text)) continue;
     const outdir = posix.dirname(`dist/${source}`);
     const plugins = [loadOnDemand(outdir), keepModules];
     await build({ entryPoints: [source], outdir, bundle: true, format: "esm", platform: "node", logLevel: "warning", plugins });

@@ -2,6 +2,7 @@
 
 import { accessSync, constants, readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
+import escapeRegExp from "escape-string-regexp";
 import { isEnvFile } from "../common/env-files.ts";
 
 const maxFiles = 1_000;
@@ -48,7 +49,7 @@ export function filesOfPackage(directory: string): string[] {
 
 /** Whether the name is a string in the code, or a component of a path there. */
 function isNamedIn(code: string, name: string): boolean {
-  return new RegExp(`["'\`/]${name.replace(/\W/g, "\\$&")}["'\`/\\\\]`).test(code);
+  return new RegExp(`["'\`/]${escapeRegExp(name)}["'\`/\\\\]`).test(code);
 }
 
 function readableStats(path: string): Stats | undefined {

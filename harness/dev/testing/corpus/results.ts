@@ -1,5 +1,6 @@
 /** Searches one version of a corpus app in the simulation, and reduces the outcome to a result for each route. */
 
+import escapeRegExp from "escape-string-regexp";
 import { prepareFile } from "../../../hosts/nodejs/testing/project.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
 import { record, runOnce } from "../../../run/simulate.ts";
@@ -33,7 +34,8 @@ function resultOf(route: string, { findings, tableRoles, coverage, notes }: Sear
   const finding = findings.find((one) => routesOf(one).includes(route));
   if (finding !== undefined) return severityOf(finding.impact, tableRoles);
   // A warning may name the route by its pattern or by the URL of a request.
-  const pattern = new RegExp(`${route.replace(/[.*+?^$()|[\]\\]/g, "\\$&").replace(/\{\w+\}/g, "[^/ ]+")}(?![\\w/-])`);
+  const parts = route.split(/\{\w+\}/).map(escapeRegExp);
+  const pattern = new RegExp(`${parts.join("[^/ ]+")}(?![\\w/-])`);
   if (notes.some((note) => note.startsWith("warning:") && pattern.test(note))) return "warning";
   // The start of a role is in no pair, so only a note can say that it was left out.
   if (route.startsWith("start ")) return notes.some((note) => /^not tested:.*\bstart/.test(note)) ? "not tested" : "passes";

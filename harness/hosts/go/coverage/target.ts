@@ -1,6 +1,7 @@
 /** Builds a simulated Go executable with coverage of its own module, and of further packages. */
 
 import { relative } from "node:path";
+import escapeRegExp from "escape-string-regexp";
 import type { GoTarget } from "../build.ts";
 import { simulatedLinux } from "../native/target.ts";
 import { GoBuildError } from "../toolchain.ts";
@@ -14,7 +15,7 @@ const format = "{{if not .Standard}}{{.ImportPath}}\t{{.Dir}}\t{{with .Module}}{
 
 /** As in `go list`: "..." matches any text, and "a/..." also matches "a". */
 function matches(pattern: string, importPath: string): boolean {
-  const escaped = pattern.split("...").map((part) => part.replace(/[^\w/]/g, "\\$&"));
+  const escaped = pattern.split("...").map(escapeRegExp);
   return new RegExp(`^${escaped.join(".*").replace(/\/\.\*$/, "(?:/.*)?")}$`).test(importPath);
 }
 
