@@ -77,7 +77,7 @@ describe.skipIf(python === undefined)("the workload api on real processes", () =
   });
 
   it("stops at once if the app writes to another database", async () => {
-    const { status, said } = await run(scenario("other-database"));
+    const { status, said } = await run(scenario("other-database"), "--no-isolation");
     expect(said).toContain("the app may be changing a database of your own");
     expect([status, read("other.txt").trim().split("\n").length <= 4]).toEqual([3, true]);
   });

@@ -92,6 +92,12 @@ export async function prepareLive(
   }
   const isolation = isolationOf(name, app, path);
   const { built, unavailable, ...nativePrograms } = await prepareNativePrograms(name, path, app, compiles);
+  const envFiles = [...roles.map(([, fields]) => fields), app.client ?? {}]
+    .flatMap((fields) => envFilesOf(fields, from))
+    .map((file) => relative(process.cwd(), file));
+  const scripts = roles
+    .flatMap(([, { options }]) => options?.sql ?? [])
+    .map((one) => relative(process.cwd(), resolve(from, one)));
   const live: LiveApp = {
     name,
     description: app.description ?? "",
@@ -112,9 +118,8 @@ export async function prepareLive(
     entries,
     ...nativePrograms,
     isolation,
-    envFiles: [...roles.map(([, fields]) => fields), app.client ?? {}]
-      .flatMap((fields) => envFilesOf(fields, from))
-      .map((file) => relative(process.cwd(), file)),
+    envFiles,
+    needed: [...nativePrograms.needed, ...envFiles, ...scripts],
   };
   const module = `import { hostLive } from "seedquake:live";\nexport const protocol = Object.assign(hostLive(${JSON.stringify(live)}, import.meta.url), ${JSON.stringify({ notes, unavailable })});\n`;
   return { module, programs: [...programs.values(), ...built] };

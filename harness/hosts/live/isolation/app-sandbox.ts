@@ -13,8 +13,9 @@ export interface AppIsolation {
   readonly from: string;
   /** The paths count from the folder of the app's file. `isWaived`: that file has `isolation: false`. */
   readonly isolation: { readonly project: string; readonly readable: readonly string[]; readonly isWaived: boolean };
-  /** See `LiveNativePrograms` for these two. */
+  /** The programs, env files and SQL files that the app names, from the working directory. They may lie outside its repository. */
   readonly needed: readonly string[];
+  /** See `LiveNativePrograms`. */
   readonly needsSandbox: string | undefined;
 }
 

@@ -191,6 +191,13 @@ describe.skipIf(lacksIsolation())("where a sandbox works", () => {
     await expect.poll(() => [readdirSync("/proc").filter(isServer), leftOver()], patiently).toEqual([[], []]);
   });
 
+  it("shows an env file outside the project", async () => {
+    writeFileSync(join(outside, "far.env"), "MODE=far");
+    const role = commandRole.replace("{", `{ envFile: ${JSON.stringify(join(outside, "far.env"))},`);
+    const { status, said } = await run(app("far-env", role));
+    expect(status, said).toBe(0);
+  });
+
   it("refuses a project that is the home folder", async () => {
     const { status, said } = await startWith({ HOME: folder }, "run", commanded).ended;
     expect([status, read("mine.txt")]).toEqual([2, "mine"]);

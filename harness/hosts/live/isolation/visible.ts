@@ -118,8 +118,8 @@ export function find(folders: readonly string[], expression: readonly string[]):
 /** By folder. Searching a toolchain can take a second, and a search for races starts many sandboxes. */
 const searched = new Map<string, readonly string[]>();
 const specialFiles = ["(", "-type", "s", "-o", "-type", "p", ")", "-print0"];
-/** These hold only unpacked downloads, in which no server listens, and have most of the files of a toolchain. */
-const downloads = ["*/pkg/mod", "*/.cargo/registry", "*/.rustup/toolchains", "*/.m2/repository"];
+/** These hold only installed packages, in which no server listens, and have most of the files of a toolchain. */
+const downloads = ["*/pkg/mod", "*/.cargo/registry", "*/.rustup/toolchains", "*/.m2/repository", "*/lib/python3.*"];
 const withoutDownloads = downloads.flatMap((path) => ["-path", path, "-prune", "-o"]);
 
 /**
