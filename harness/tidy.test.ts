@@ -105,7 +105,7 @@ const knowServers: Readonly<Record<string, string>> = {
   alerts: "monitoring/monitor",
   workloads: "index requests",
   worlds: `create-cluster final-requests last-reads purpose recording scenario schedule-faults simulation
-    upgrades/rollouts world`,
+    upgrades/rollouts world drivers/driven-run drivers/reactive drivers/script`,
   planner: "common/context strategies/long-outage variations",
   scenario: `docs/json-schema docs/reference explicit judge load outline schema strategies text/write user-files
     values/moments values/tolerated-kinds values/versions`,

@@ -4,6 +4,7 @@ import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import type { Latency } from "../sim/index.ts";
 import type { CommandCatalog } from "../sim/servers/commands.ts";
+import { scriptDriver } from "../worlds/drivers/script.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { WorldOptions } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";
@@ -47,7 +48,7 @@ export function rerunsOf(
       const calm: Scenario = { ...own, weather: conditions, explicit: { seed, plan: noPlan } };
       const options = {
         plan: { ...noPlan, operations },
-        script,
+        driver: scriptDriver(script),
         mutation: planted,
         trace,
         measuresCode,
@@ -71,7 +72,7 @@ export function rerunsOf(
       return record({ ...prepared, commandCatalog }, seed, { plan: options.hasFaults ? plan : { ...plan, faults: [] } });
     },
     scanProject: (loadedFiles) => caches.keep(`scan ${loadedFiles}`, () => prepared.world.scanProject?.(loadedFiles) ?? []),
-    again: (script) => record(prepared, seed, { plan, script, mutation, ...(step && { step }) }),
+    again: (script) => record(prepared, seed, { plan, driver: scriptDriver(script), mutation, ...(step && { step }) }),
   };
 }
 

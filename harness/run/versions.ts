@@ -6,7 +6,9 @@ import type { Reruns, Script, UpgradeReruns } from "../check/checkers/reruns.ts"
 import { defaultExercisedPpm } from "../check/coverage.ts";
 import type { Options as UpgradeOptions } from "../faults/upgrade.ts";
 import type { Version } from "../sim/model/rollout.ts";
+import { scriptDriver } from "../worlds/drivers/script.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
+import type { DriverFactory } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";
 
 /** The same scenario, in which an upgrade restarts the nodes without changing them. */
@@ -58,7 +60,7 @@ function countRollouts({ item, when }: Scenario["faults"][number]): number {
 export function upgradeReruns(
   prepared: Prepared,
   plan: Plan,
-  record: (prepared: Prepared, seed: number, options: { readonly plan: Plan; readonly script: Script }) => Recording,
+  record: (prepared: Prepared, seed: number, options: { readonly plan: Plan; readonly driver: DriverFactory }) => Recording,
   rerunsOf: (prepared: Prepared) => Reruns,
 ): UpgradeReruns {
   const { scenario, faults } = prepared;
@@ -75,7 +77,7 @@ export function upgradeReruns(
       const restarts = { ...plan, faults: plan.faults.filter(changesVersion) };
       const { from: _, fewest: __, ...own } = withOnly(prepared, version).scenario;
       const alone = { ...prepared, invariants: [], scenario: { ...own, explicit: { seed, plan: restarts } } };
-      return record(alone, seed, { plan: restarts, script });
+      return record(alone, seed, { plan: restarts, driver: scriptDriver(script) });
     },
   };
 }

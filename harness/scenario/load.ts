@@ -361,7 +361,7 @@ function compile(
     faults.some(({ isOptional }) => isOptional === true) &&
     !limitsOwnLoad(file) &&
     protocol.createClient === undefined &&
-    (workload.script ?? workload.course) === undefined &&
+    (workload.script ?? workload.driver) === undefined &&
     [file.strategy, observe, old, zoned].every((key) => key === undefined);
   const extraClients = isLoadOpen ? compileExtraClients(file, cluster.servers) : undefined;
   const notes = [...notesOf(file, protocol), ...readProgramKeys(file, protocol, world, report)];

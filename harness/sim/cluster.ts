@@ -8,6 +8,7 @@ import { forgetHashes } from "./contract/plain.ts";
 import type { DiskWrite } from "./contract/write-order.ts";
 import { hashText, type Roots } from "./core/chance.ts";
 import { FaultableCluster } from "./faultable-cluster.ts";
+import { type ClusterListener, Listeners } from "./listeners.ts";
 import type { Stop } from "./model/budgets.ts";
 import { usualWorkOfEvent } from "./model/budgets.ts";
 import type { ClockError } from "./model/clock-errors.ts";
@@ -31,9 +32,9 @@ import { digestKind, type Recorder } from "./trace/recorder.ts";
 const lookEveryUs = 20_000;
 
 export class Cluster extends FaultableCluster {
-  /** Given if the workload makes the operations of the plan itself. It then gets them instead of `offer`. */
-  offerPlanned: ((atUs: number, client: NodeId, id: string, op: unknown) => void) | undefined = undefined;
   protected readonly recorder: Recorder;
+  private readonly listeners = new Listeners(this.parts);
+  private stopHandlingReturns: (() => void) | undefined;
 
   constructor(options: ClusterOptions) {
     super(createParts(options), options);
@@ -201,14 +202,18 @@ export class Cluster extends FaultableCluster {
     this.parts.operations.dropBacklog();
   }
 
-  /** Called when an operation has returned, outside any handler. */
-  set onReturn(listener: (operation: ClientOperation) => void) {
-    this.parts.operations.onReturn = listener;
+  /** Returns a function that removes the listener. */
+  addListener(listener: ClusterListener): () => void {
+    return this.listeners.add(listener);
   }
 
-  /** Called for each message when it is sent. It must not act on the cluster, except by `finish`. */
-  set onTransmit(listener: ((from: NodeId, to: NodeId, message: unknown) => void) | undefined) {
-    this.parts.transport.onTransmit = listener;
+  /**
+   * For a round of final requests, which offers the next operation when one has returned. The handler stays until the next round replaces
+   * it, so clients that are late go on meanwhile.
+   */
+  handleReturns(onReturn: (operation: ClientOperation) => void): void {
+    this.stopHandlingReturns?.();
+    this.stopHandlingReturns = this.addListener({ onReturn });
   }
 
   /** Calls `listener` after the last event of each time, with the next time in µs. Add it before the boot. */
@@ -226,8 +231,7 @@ export class Cluster extends FaultableCluster {
     this.steps.clear();
     this.dropBacklog();
     this.loop.dropCalls();
-    this.onReturn = () => {};
-    this.onTransmit = undefined;
+    this.listeners.clear();
     this.loop.stop = undefined;
   }
 

@@ -4,7 +4,7 @@ import type * as fc from "fast-check";
 import type { z } from "zod";
 import type { Checker } from "../check/checkers/checker.ts";
 import type { Capabilities } from "../check/checkers/instruments.ts";
-import type { Op, RecordedOperation, Recording, Settled } from "../check/checkers/recording.ts";
+import type { Op, RecordedOperation } from "../check/checkers/recording.ts";
 import type { PlannedOperation, Reruns, Script } from "../check/checkers/reruns.ts";
 import type { Coverage } from "../check/coverage.ts";
 import type { Model } from "../check/model.ts";
@@ -12,6 +12,7 @@ import type { Code } from "../codes.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Variables } from "../text/secrets.ts";
+import type { DriverContext, RunDriver } from "./run-driver.ts";
 
 export type { Op, PlannedOperation };
 
@@ -66,33 +67,6 @@ export interface Deployment {
   readonly nodes: number;
 }
 
-/** The part of a run that a workload directs itself, in the place of the usual clients and final requests. */
-export interface Course {
-  /** Makes an operation of the plan at its time. */
-  offer(planned: PlannedOperation): void;
-  /** Runs the cluster from the heal to the end. `isExcused`: the faults have exceeded what the system tolerates. */
-  settle(isExcused: boolean): Settled;
-  /** What it adds to the recording. */
-  record(): Partial<Recording>;
-}
-
-/** What a `Course` knows about its run. Times are in microseconds. */
-export interface CourseContext {
-  readonly clients: readonly NodeId[];
-  readonly settleUs: number;
-  /** How long a client waits for a response. */
-  readonly timeoutUs: number;
-  /** Whether it may end a failing run once nothing changes any more. That is no verdict, but good enough for a candidate of shrinking. */
-  readonly mayEndEarly?: boolean;
-  /** Whether it leaves out the last comparison, after all replicas were reopened. That is no verdict either. */
-  readonly skipsReopening?: boolean;
-  /** Whether it ends a run without a verdict, rather than simulate a replica that stays busy long after the last edit. */
-  readonly limitsBusyReplicas?: boolean;
-  /** The current members of the role that takes the requests. */
-  servers(): readonly NodeId[];
-  history(): readonly RecordedOperation[];
-}
-
 /**
  * `Settings` is the value in the YAML under the workload's name, after defaults.
  * The lengths are exactly what the scenario states, and values are generated without bias.
@@ -129,8 +103,8 @@ export interface Workload<Settings = unknown> {
   readonly settleUs?: number;
   /** Whether the first seed has no faults, so that it tests the user's set-up alone. */
   readonly beginsWithoutFaults?: true;
-  /** Creates what directs one run. Only included workloads have it. */
-  course?(settings: Settings, cluster: Cluster, context: CourseContext): Course;
+  /** Creates the hooks with which it drives one run itself. Only included workloads have it. */
+  driver?(settings: Settings, cluster: Cluster, context: DriverContext): Partial<RunDriver>;
   /** Whether its anomalies need many overlapping operations more than they need faults. */
   readonly needsOverlap?: true;
   /**

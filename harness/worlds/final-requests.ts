@@ -111,7 +111,7 @@ export class FinalRequests {
       if (ops.length > 0) waiting.set(client, { client, round, at: 0, ops, creditUs: 0, endUs });
     }
     let tookUs = 0;
-    cluster.onReturn = (operation) => {
+    cluster.handleReturns((operation) => {
       const progress = waiting.get(operation.client.id);
       if (progress === undefined || !isFinalRequest(operation)) return;
       this.advance(progress, operation, only);
@@ -119,7 +119,7 @@ export class FinalRequests {
       waiting.delete(progress.client);
       tookUs = cluster.nowUs - startUs;
       if (waiting.size === 0 && !lastsUntilEnd) cluster.finish();
-    };
+    });
     for (const progress of waiting.values()) this.offer(progress);
     if (waiting.size > 0 || lastsUntilEnd) cluster.runUntil(endUs);
     const creditUs = Math.max(0, ...[...waiting.values()].map((progress) => progress.creditUs + this.searchUs));

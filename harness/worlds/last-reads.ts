@@ -56,7 +56,7 @@ export function makeLastReads(
     const op = refusing.has(ops[at]!["replica"]) ? { ...ops[at]!, replica: client } : ops[at]!;
     cluster.offer(cluster.nowUs + afterUs, client, finalRequestId(client, "last", round, at), op);
   };
-  cluster.onReturn = ({ client: { id: client }, id, outcome, invokedAtUs }) => {
+  cluster.handleReturns(({ client: { id: client }, id, outcome, invokedAtUs }) => {
     const state = waiting.get(client);
     if (state === undefined || !isFinalRequest({ id })) return;
     if (outcome === "ok") {
@@ -72,7 +72,7 @@ export function makeLastReads(
     if (state.at < state.ops.length) send(client, state.failures && pauseUs(state.failures, invokedAtUs));
     else waiting.delete(client);
     if (waiting.size === 0) cluster.finish();
-  };
+  });
   const ops = replicasOf(setup, cluster, options).flatMap((replica) => reads.map((op) => ({ ...op, replica })));
   for (const client of ops.length === 0 ? [] : scenario.clients) {
     waiting.set(client, { round: 0, at: 0, ops });

@@ -7,19 +7,18 @@ import type { Cluster } from "../sim/index.ts";
 import type { StepPass } from "../sim/servers/disk-steps.ts";
 import type { FaultItem } from "../text/fault-words.ts";
 import type { Plan } from "./scenario.ts";
-import type { Setup } from "./world.ts";
 
 /** The faults of a run. */
 export class FaultSchedule {
-  private readonly setup: Setup;
+  private readonly kinds: ReadonlyMap<string, Fault>;
   private readonly cluster: Cluster;
   private readonly planned: PlannedFault[] = [];
   /** By id: what undoes each fault that has begun and not ended. */
   private readonly active = new Map<string, () => void>();
   private lastChangeUs = 0;
 
-  constructor(setup: Setup, cluster: Cluster) {
-    this.setup = setup;
+  constructor(kinds: ReadonlyMap<string, Fault>, cluster: Cluster) {
+    this.kinds = kinds;
     this.cluster = cluster;
     cluster.onQuiet = () => this.endForQuiet();
   }
@@ -84,7 +83,7 @@ export class FaultSchedule {
   }
 
   private faultOf({ fault: word }: PlannedFault): Fault {
-    const fault = this.setup.faults.get(word);
+    const fault = this.kinds.get(word);
     if (fault === undefined) throw new Error(`no fault is called "${word}"`);
     return fault;
   }

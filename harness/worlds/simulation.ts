@@ -1,35 +1,35 @@
 /**
  * One run in the simulator, as a sequence of phases: boot, start, run the plan, heal, settle the membership, send final requests, end, record. A world
- * invokes them in this order inside `perform`, with its own steps between them.
+ * invokes them in this order inside `perform`, with its own steps between them. Its `RunDriver` decides what happens within the phases.
  */
 
 import type { Recording, Settled } from "../check/checkers/recording.ts";
-import type { Script } from "../check/checkers/reruns.ts";
+import type { PlannedFault } from "../faults/fault.ts";
 import { lastFailedAssertion } from "../sim/core/assert.ts";
 import { Cluster, setGuards } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import type { GroupHealth } from "../sim/servers/health.ts";
-import type { Course } from "../workloads/workload.ts";
-import { attachCourse } from "./course.ts";
+import type { RunDriver } from "../workloads/run-driver.ts";
+import type { PlannedOperation } from "../workloads/workload.ts";
 import { createCluster, halted, rootsOf } from "./create-cluster.ts";
+import type { DrivenRun, ServerView } from "./drivers/driven-run.ts";
+import { driverOf } from "./drivers/index.ts";
 import { FinalRequests } from "./final-requests.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
 import { longestOutageOf } from "./outages.ts";
 import { type Purpose, purposeOf } from "./purpose.ts";
 import { countSimulation } from "./reasons.ts";
-import { exceededTolerance, recordedOperation, recordingOf } from "./recording.ts";
+import { exceededTolerance, recordingOf } from "./recording.ts";
 import { choicesOf } from "./run-choices.ts";
 import type { Plan, RunChoices } from "./scenario.ts";
 import { FaultSchedule, withStartFaults } from "./schedule-faults.ts";
-import { ClusterStage, offerOperation, type StageView } from "./servers/cluster-stage.ts";
-import { withoutExcluded } from "./servers/exclusions.ts";
+import { ClusterStage, type StageView } from "./servers/cluster-stage.ts";
 import { startOf } from "./servers/first-start.ts";
 import { beginningOf, postponed } from "./servers/postponed.ts";
-import { type Direction, playScript } from "./servers/scripted-run.ts";
-import type { Director, Stage } from "./servers/stage.ts";
+import type { Stage } from "./servers/stage.ts";
 import { type SettleOptions, settle } from "./settle.ts";
 import type { Deployment, Rollouts } from "./upgrades/rollouts.ts";
-import { attachRollouts, finishRollouts, pacing, withVersions } from "./upgrades/versioned-run.ts";
+import { attachRollouts, withVersions } from "./upgrades/versioned-run.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "./world.ts";
 
 /** What the cluster of a run is made of, where a world has its own parts. */
@@ -41,6 +41,8 @@ export interface SimulationParts {
   readonly deployment?: Deployment;
   /** If the start takes until after the plan's first item, the whole plan is postponed. Otherwise only what is overdue begins late. */
   readonly postponesPlan?: boolean;
+  /** Called when the fault phase begins. */
+  readonly view?: () => ServerView;
 }
 
 export interface FinalRequestSettings
@@ -52,35 +54,30 @@ export interface FinalRequestSettings
 /** The OpenTelemetry SDK exports its spans every five seconds. */
 const lastExportsUs = 6_000_000;
 
-/** A script that paces rollouts ends the faults itself, well before this. */
-const longestPacedUs = 36_000_000_000;
-
 /**
  * The last run of a protocol, which stays in memory until the next begins. V8 drops the optimised code of closures of which none is alive.
  * So a collection between two runs would make it compile all monitors and handlers again, which doubled the compiler's work.
  */
 let lastRun: Cluster | undefined;
 
-export class Simulation {
+export class Simulation implements DrivenRun {
   readonly cluster: Cluster;
   readonly purpose: Purpose;
   readonly choices: RunChoices;
-  /** The result of the final requests or of the script. Undefined before that, and if the run has ended early. */
+  readonly faults: FaultSchedule;
+  readonly rollouts: Rollouts | undefined;
+  /** The result of the driver's last phase. Undefined before that, and if the run has ended early. */
   settled: Settled | undefined;
-  /** Whether the plan has run to its end, so that the heal and the final requests come next. A script does these itself. */
+  /** Whether the fault phase has run to its end, so that the heal and the final requests come next. Some drivers do these themselves. */
   awaitsHeal = false;
   private readonly setup: Setup;
   private readonly seed: number;
   private readonly options: WorldOptions;
   private readonly parts: SimulationParts;
   private readonly monitoring: Monitoring | undefined;
-  private readonly rollouts: Rollouts | undefined;
-  private readonly faults: FaultSchedule;
-  private readonly course: Course | undefined;
-  private stage: ClusterStage | undefined;
-  private failovers: number | undefined;
-  /** With the times at which it really runs. */
-  private plan: Plan;
+  private readonly driver: RunDriver;
+  private currentPlan: Plan;
+  private isPlanPlayed = false;
   private firstFaultUs: number;
   private postponedUs = 0;
   private isViolated = false;
@@ -89,7 +86,7 @@ export class Simulation {
     lastRun?.clear();
     lastRun = undefined;
     this.setup = setup;
-    this.plan = plan;
+    this.currentPlan = plan;
     this.seed = seed;
     this.options = options;
     this.parts = parts;
@@ -101,9 +98,9 @@ export class Simulation {
     const { createCluster: create = (given) => new Cluster(given), hiddenClient } = parts;
     const make = (given: ClusterOptions): Cluster => create({ ...given, hiddenClient });
     this.cluster = createCluster(setup, plan, seed, options, this.monitoring, () => this.firstFaultUs, make);
-    this.faults = new FaultSchedule(setup, this.cluster);
+    this.faults = new FaultSchedule(setup.faults, this.cluster);
     this.rollouts = attachRollouts(setup, plan, this.cluster, parts.deployment);
-    this.course = attachCourse(setup, plan, this.cluster, options);
+    this.driver = driverOf(setup, this, options);
   }
 
   /** Calls `phases` with the real clock and randomness hidden, and closes the cluster afterwards. A halted run is recorded as it stands. */
@@ -157,26 +154,16 @@ export class Simulation {
     const start = startOf(setup, seed);
     if (start !== undefined) cluster.endStartUp(start !== "first");
     if (this.parts.postponesPlan === true) this.postponedUs = Math.max(0, cluster.nowUs - beginningOf(this.plan));
-    this.plan = postponed(this.plan, this.postponedUs);
+    this.currentPlan = postponed(this.plan, this.postponedUs);
     this.firstFaultUs = firstFaultOf(setup, this.plan);
-    if (this.plan.healAtUs < cluster.nowUs) this.plan = { ...this.plan, healAtUs: cluster.nowUs };
+    if (this.plan.healAtUs < cluster.nowUs) this.currentPlan = { ...this.plan, healAtUs: cluster.nowUs };
   }
 
-  /** Runs the operations and faults until the heal is due, or plays the workload's script, which may use `view`. */
-  runPlan(view: StageView & Partial<Pick<Direction, "instruments">> = {}): void {
-    const { setup, cluster, plan, rollouts } = this;
-    const script = this.options.script ?? setup.workload.script?.(setup.scenario.workload.settings, plan.operations);
-    const { director } = this.options;
-    if ((script ?? director) === undefined) for (const operation of plan.operations) offerOperation(cluster, operation);
-    this.faults.addAll(withStartFaults(plan, false));
-    if (script !== undefined) {
-      this.settled = this.play(script, view);
-      return;
-    }
-    if (director !== undefined) this.direct(director, view);
-    cluster.runUntil(this.plan.healAtUs);
-    if (rollouts !== undefined) finishRollouts(rollouts, cluster);
-    this.awaitsHeal = cluster.stop === undefined;
+  /** Has the driver run the fault phase. */
+  runPlan(): void {
+    const end = this.driver.runFaultPhase();
+    this.awaitsHeal = end.kind === "heal";
+    if (end.kind === "settled") this.settled = end.settled;
   }
 
   /** See `FaultSchedule`. */
@@ -202,13 +189,13 @@ export class Simulation {
     return exceededTolerance(this.setup, this.plan, this.cluster) !== undefined;
   }
 
-  /** Sends the final reads and the final requests. Returns whether every client got its responses. */
+  /** Has the driver settle the system, by default with the final reads and the final requests. Returns whether every client got its responses. */
   sendFinalRequests({ outagesExtendSettle, ...settings }: FinalRequestSettings): boolean {
     const { setup, cluster, plan, isExcused } = this;
     const timed = outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup;
     const hasViolation = (): boolean => this.hasViolation();
     const options = { ...settings, ending: this.choices.ending, isExcused, hasViolation, plannedRounds: plan.finalRound };
-    this.settled = this.course?.settle(isExcused) ?? settle(timed, cluster, options);
+    this.settled = this.driver.settle({ isExcused, sendFinalRequests: () => settle(timed, cluster, options) });
     return this.settled.unanswered.length === 0;
   }
 
@@ -227,16 +214,14 @@ export class Simulation {
 
   /** What has happened so far. */
   record(): PlayedRecording {
-    const { setup, monitoring, postponedUs, stage, failovers } = this;
-    const plan = this.plan.reactive === undefined || stage === undefined ? this.plan : this.playedPlan(stage);
+    const { setup, monitoring, postponedUs, plan } = this;
     const skipsWorkload = this.purpose.kind === "form";
     // Alerts may rightly fire while a cluster forms.
     const judgesAlerts = monitoring !== undefined && !skipsWorkload;
     return {
       ...withVersions(recordingOf(setup, plan, this.cluster, this.settled), setup.scenario, this.rollouts),
-      ...(stage === undefined ? postponedUs > 0 && { postponedUs } : { playedPlan: plan, findings: stage.findings }),
-      ...this.course?.record(),
-      ...(failovers !== undefined && { failovers }),
+      ...(this.isPlanPlayed ? { playedPlan: plan } : postponedUs > 0 && { postponedUs }),
+      ...this.driver.record(),
       ...(skipsWorkload && { skipsWorkload }),
       ...(judgesAlerts && { monitored: monitoring.resultOf(plan) }),
     };
@@ -244,57 +229,47 @@ export class Simulation {
 
   /** Lets a search act on the cluster outside the plan. Nothing of that is recorded, so the run only serves to measure the system. */
   experiment(direct: (stage: Stage) => void, view: StageView): void {
-    const stage = new ClusterStage(this.cluster, new FaultSchedule(this.setup, this.cluster), view);
+    const stage = new ClusterStage(this.cluster, new FaultSchedule(this.setup.faults, this.cluster), view, (operation) =>
+      this.offer(operation),
+    );
     // No fault begins in a cluster that has healed.
     this.cluster.healed = false;
     this.firstFaultUs = Math.min(this.firstFaultUs, this.cluster.nowUs);
     stage.play(() => direct(stage));
   }
 
-  private direct(director: Director, view: StageView): void {
-    const stage = new ClusterStage(this.cluster, this.faults, view);
-    this.stage = stage;
-    stage.onFault = (fault) => {
-      this.firstFaultUs = Math.min(this.firstFaultUs, firstFaultOf(this.setup, { ...this.plan, faults: [fault] }));
-    };
-    stage.restrict = (fault) => withoutExcluded(this.setup, fault);
-    stage.play(() => {
-      const { failovers } = director(stage, this.plan.operations);
-      // The director takes an outage that did not happen for a quick failover.
-      this.failovers = stage.hasRestricted || this.cluster.suppressedFaults > 0 ? 0 : failovers;
-    });
-    this.plan = this.playedPlan(stage);
+  // What its driver calls. See `DrivenRun`.
+
+  get plan(): Plan {
+    return this.currentPlan;
   }
 
-  /** A run that has ended early keeps its faults for a moment, so that the plan does not heal at the time of the violation. */
-  private playedPlan({ operations, faults }: ClusterStage): Plan {
-    const { reactive: _reactive, ...plan } = this.plan;
-    const healAtUs = Math.max(plan.healAtUs, this.cluster.nowUs + (this.failovers === undefined ? 1 : 0));
-    return {
-      ...plan,
-      operations,
-      faults: [...plan.faults, ...faults],
-      healAtUs,
-    };
+  view(): ServerView {
+    return this.parts.view?.() ?? {};
   }
 
-  private endFaults(): void {
-    if (this.rollouts !== undefined) this.plan = { ...this.plan, healAtUs: this.cluster.nowUs };
+  offer(operation: PlannedOperation): void {
+    if (operation.via !== undefined) this.cluster.routes.direct(operation.id, operation.via);
+    this.driver.offer(operation);
+  }
+
+  schedulePlannedFaults(): void {
+    this.faults.addAll(withStartFaults(this.plan, false));
+  }
+
+  announceFault(fault: PlannedFault): void {
+    this.firstFaultUs = Math.min(this.firstFaultUs, firstFaultOf(this.setup, { ...this.plan, faults: [fault] }));
+  }
+
+  endFaults(): void {
+    if (this.rollouts !== undefined) this.currentPlan = { ...this.plan, healAtUs: this.cluster.nowUs };
     this.faults.endAll();
     this.cluster.heal();
   }
 
-  private play(script: Script, { listens = () => true, instruments }: Partial<Direction>): Settled | undefined {
-    const { setup, cluster, plan, rollouts } = this;
-    const heal = (): void => this.endFaults();
-    const isPaced = rollouts !== undefined && plan.operations.length + plan.faults.length > 0;
-    return playScript(setup, cluster, rollouts === undefined ? script : pacing(script, rollouts, plan.healAtUs, heal), {
-      healAtUs: plan.healAtUs + (isPaced ? longestPacedUs : 0),
-      heal,
-      listens: isPaced ? (node) => listens(node) && cluster.isReady(node) : listens,
-      recorded: recordedOperation,
-      instruments,
-    });
+  setPlayedPlan(plan: Plan): void {
+    this.currentPlan = plan;
+    this.isPlanPlayed = true;
   }
 }
 

@@ -6,8 +6,10 @@ import type { Invariant, Mutant, NodeId, Protocol, Tolerance } from "../protocol
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
 import type { StaleWrites } from "../sim/tasks/stale-writes.ts";
+import type { RunDriver } from "../workloads/run-driver.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Consent, StartProblem } from "./consent.ts";
+import type { DrivenRun } from "./drivers/driven-run.ts";
 import { type Policy, policies } from "./policy.ts";
 import type { PurposeOptions } from "./purpose.ts";
 import type { Findings, OldVersion, Plan, Scenario } from "./scenario.ts";
@@ -123,8 +125,18 @@ export interface Setup extends ServerSetup {
 /** Called before each event, for the watchdog in another thread. */
 export type Heartbeat = (event: number, node: number, atUs: number) => void;
 
+/** Lets the caller of a run add a driver to it. */
+export interface DriverFactory {
+  /** Whether a script replaces the plan's operations and the final requests. Such a run only serves to judge or plan another. */
+  readonly isScripted?: true;
+  /** Returns the hooks that replace those of `inner`. A hook may call the hook that it replaces, and add steps before or after it. */
+  create(setup: Setup, run: DrivenRun, inner: RunDriver): Partial<RunDriver>;
+}
+
 /** A world outside the simulator needs to follow only `beat`. */
 export interface WorldOptions extends PurposeOptions, ServerOptions {
+  /** Default: the plan and the workload drive the run. */
+  readonly driver?: DriverFactory | undefined;
   /** Whether the recording must have its trace, samples and states. */
   readonly trace?: boolean;
   readonly budgets?: Budgets;

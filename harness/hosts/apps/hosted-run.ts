@@ -165,12 +165,7 @@ export class HostedRun {
     run.start();
     if (this.plan.skipsStarts && this.options.purpose === undefined) this.recovery!.skipStarts();
     this.mark("begun", cluster);
-    run.runPlan({
-      instruments: this.instruments,
-      listens: (node) => this.listens(node),
-      timeoutsEndUs: () => this.recovery!.timeoutsEndUs(),
-      roles: this.status?.roles,
-    });
+    run.runPlan();
     if (run.awaitsHeal) {
       this.recovery!.beforeHeal();
       run.heal();
@@ -203,8 +198,8 @@ export class HostedRun {
 
   private get asksRoles(): boolean {
     const { script, runsToEnd } = this.setup.workload;
-    const hasOwnCourse = (script ?? runsToEnd ?? this.options.script) !== undefined;
-    return this.hosting?.hasStatus === true && !hasOwnCourse && this.purpose.kind !== "form";
+    const hasOwnRequests = (script ?? runsToEnd ?? this.options.driver?.isScripted) !== undefined;
+    return this.hosting?.hasStatus === true && !hasOwnRequests && this.purpose.kind !== "form";
   }
 
   private beginPolling(cluster: Cluster): void {
@@ -225,7 +220,7 @@ export class HostedRun {
 
   private record(run: Simulation): Recording {
     // A scripted run only serves to judge or plan another.
-    const awaitsRequests = run.settled !== undefined && this.options.script === undefined;
+    const awaitsRequests = run.settled !== undefined && this.options.driver?.isScripted !== true;
     return awaitsRequests ? withHungRequests(run.cluster, run.record()) : run.record();
   }
 
@@ -273,6 +268,12 @@ export class HostedRun {
       {
         postponesPlan: this.hosting?.hasNativePrograms === true,
         deployment: { migrate: (id, database) => this.app!.deployment!.migrate(id, database) },
+        view: () => ({
+          instruments: this.instruments,
+          listens: (node) => this.listens(node),
+          timeoutsEndUs: () => this.recovery!.timeoutsEndUs(),
+          roles: this.status?.roles,
+        }),
         createMonitor: this.hosting?.createMonitor,
         ...((this.asksRoles || this.urlScan !== undefined) && {
           hiddenClient: { id: statusClientId, create: (ctx) => this.app!.createStatusClient!(ctx) },
@@ -352,8 +353,8 @@ export class HostedRun {
 
   /** Lists the threads of the servers for a trace. After a run that has settled, a cycle of locks among them is a deadlock. */
   private withThreads(cluster: Cluster, recording: Recording): Recording {
-    const { script, trace, lingersUs } = this.options;
-    const findsDeadlocks = this.hasServers && script === undefined && recording.settled !== undefined && !recording.stop;
+    const { driver, trace, lingersUs } = this.options;
+    const findsDeadlocks = this.hasServers && driver?.isScripted !== true && recording.settled !== undefined && !recording.stop;
     const hanging = this.recovery!.hangingServer;
     if (trace !== true && !findsDeadlocks && hanging === undefined) return recording;
     if (lingersUs !== undefined) cluster.linger(lingersUs);

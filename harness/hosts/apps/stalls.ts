@@ -58,7 +58,7 @@ export function confirmStall(runOnce: RunOnce, setup: Setup, plan: Plan, seed: n
   const { playedPlan, findings, failovers } = first.recording;
   if (playedPlan === undefined) return confirm(runAgain, first, { setup, plan, seed, options });
   // The further runs are those that the counterexample would get.
-  const confirmed = confirm(runAgain, first, { setup, plan: playedPlan, seed, options: { ...options, director: undefined } });
+  const confirmed = confirm(runAgain, first, { setup, plan: playedPlan, seed, options: { ...options, driver: undefined } });
   return { ...confirmed, playedPlan, findings, ...(failovers !== undefined && { failovers }) };
 }
 

@@ -68,13 +68,7 @@ function specOf({ scenario, protocol }: Setup, { system, old, inspection }: Stag
   };
 }
 
-export function runLive(
-  setup: Setup,
-  plan: Plan,
-  seed: number,
-  { beat, script, step, purpose }: WorldOptions,
-  staging: Staging,
-): Recording {
+export function runLive(setup: Setup, plan: Plan, seed: number, given: WorldOptions, staging: Staging): Recording {
   const { servers } = setup.scenario;
   if (process.platform === "win32") {
     const sentence = "real processes need signals and named pipes, which Windows lacks; run this under WSL";
@@ -90,10 +84,10 @@ export function runLive(
   try {
     // No code of the user's runs in this thread, so it needs no traps.
     const protocol = { ...setup.protocol, ...staging.nodes(remote, () => instruments), surround: () => () => {} };
-    const create = (given: ClusterOptions): LiveCluster => {
+    const create = (own: ClusterOptions): LiveCluster => {
       // A schedule decides the order of statements, so delays would only cost time.
       const isScheduled = inspection !== undefined && plan.faults.length === 0;
-      cluster = staging.cluster(isScheduled ? { ...given, conditions: withoutDelays } : given, remote);
+      cluster = staging.cluster(isScheduled ? { ...own, conditions: withoutDelays } : own, remote);
       if (inspection === undefined) return cluster;
       const { services, timings } = inspection;
       const databases = servers.flatMap(({ id, role }) =>
@@ -103,9 +97,10 @@ export function runLive(
       cluster.onNews = (news) => instruments!.hear(news);
       return cluster;
     };
-    const how = { trace: true, sites: false, budgets, ...(beat && { beat }), ...(script && { script }), ...(step && { step }) };
+    const how = { trace: true, sites: false, budgets, ...liveOptionsOf(given) };
     const run = new Simulation({ ...setup, protocol }, plan, seed, how, {
       createCluster: create,
+      view: () => ({ instruments, listens: (node) => instruments?.listens(node) ?? true }),
       deployment: {
         migrate(_id, node) {
           remote.order({ kind: "migrate", node, migration: staging.migrationOf!(node) });
@@ -118,7 +113,7 @@ export function runLive(
     remote.cluster = run.cluster;
     run.cluster.takesRequests = staging.takesRequests ?? ((node) => remote.listening.get(node) !== false);
     const phases = (): Recording =>
-      purpose?.kind === "describe" ? describe(setup, run, remote) : runPhases(setup, run, remote, instruments);
+      given.purpose?.kind === "describe" ? describe(setup, run, remote) : runPhases(setup, run, remote);
     const recording = withRemarks(() => run.perform(phases));
     return {
       ...recording,
@@ -131,6 +126,11 @@ export function runLive(
   }
 }
 
+/** The options that real processes can follow. The reactive search needs control of time, so the only driver among them is a script. */
+function liveOptionsOf({ beat, driver, step }: WorldOptions): WorldOptions {
+  return { ...(beat && { beat }), ...(driver?.isScripted && { driver }), ...(step && { step }) };
+}
+
 function describe({ scenario }: Setup, run: Simulation, remote: Remote): Recording {
   run.boot();
   if (run.cluster.stop !== undefined) return run.record();
@@ -139,13 +139,13 @@ function describe({ scenario }: Setup, run: Simulation, remote: Remote): Recordi
   return { ...run.record(), healthy: { ...servers, responses } };
 }
 
-function runPhases(setup: Setup, run: Simulation, remote: Remote, instruments: LiveInstruments | undefined): Recording {
+function runPhases(setup: Setup, run: Simulation, remote: Remote): Recording {
   const servers = (): WatchedServer[] => [...remote.servers.values()];
   run.boot();
   // A separate run takes real time, so it is made only to send final requests to replicas. The start of this one shows the processes and ports.
   const healthy = setup.healthy ?? describeServers(setup.scenario, run.cluster, servers(), { ...watch, forUs: 0 });
   run.start();
-  run.runPlan({ instruments, listens: (node) => instruments?.listens(node) ?? true });
+  run.runPlan();
   if (run.awaitsHeal) {
     run.heal();
     run.settleMembership();

@@ -29,7 +29,7 @@ export class FirstRuns {
       if (prepared.world.policy.hasProcesses || this.byCode.has(codeOf(prepared))) return;
       // A run that its caller steers cannot be repeated from here.
       const { observer: _observer, beat: _beat, survey: _survey, ...plain } = options;
-      if ((plain.step ?? plain.script ?? plain.director ?? plain.halt) !== undefined) return;
+      if ((plain.step ?? plain.driver ?? plain.halt) !== undefined) return;
       this.byCode.set(codeOf(prepared), { prepared, seed, options: { ...plain, plan }, digest });
     },
   };

@@ -5,6 +5,7 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import { servicesOf } from "../../check/servers/disruptions.ts";
 import { directorOf } from "../../planner/servers/reactive/director.ts";
 import { isAmong } from "../../sim/model/finding-id.ts";
+import { reactiveDriver } from "../../worlds/drivers/reactive.ts";
 import { endsWhenReady, makesDescription, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { RegularLink } from "../../worlds/servers/services.ts";
@@ -73,12 +74,14 @@ function setUp(prepared: Prepared, plan: Plan, seed: number, given: WorldOptions
   if (table?.services !== undefined) given.onTableProgress?.({ servicesBySeed: table.runs.map(servicesOf) });
   const purpose = purposeOf(prepared.scenario, given);
   const isCompared =
-    needsDescription(prepared) && !makesDescription(purpose) && !endsWhenReady(purpose) && given.script === undefined;
+    needsDescription(prepared) && !makesDescription(purpose) && !endsWhenReady(purpose) && given.driver?.isScripted !== true;
   const setup = isCompared ? { ...prepared, healthy: healthyOf(prepared, record) } : prepared;
+  // A script chooses the operations itself, so it leaves nothing to the search.
+  const search = (given.driver ?? prepared.workload.script) === undefined ? plan.reactive : undefined;
   const options = {
     ...given,
     reuses: given.reuses === "boot" && !hasSharedBoot(prepared, plan, seed) ? undefined : given.reuses,
-    ...(plan.reactive && { director: watched(directorOf(plan.reactive, clientFactsOf(setup)), given) }),
+    ...(search && { driver: reactiveDriver(watched(directorOf(search, clientFactsOf(setup)), given)) }),
     ...(isCompared && { hasViolation: (soFar: Recording) => isNotLinearizable(prepared, soFar) }),
   };
   return { setup, options };

@@ -358,7 +358,7 @@ describe("a client is a node", () => {
   it("reports each completed operation once, in order", () => {
     const { cluster } = story({ n1: first(ok, refuse, silent) }, { timeoutMs: 20 }, 3);
     const heard: string[] = [];
-    cluster.onReturn = ({ id, outcome }) => void heard.push(`${id} ${outcome}`);
+    cluster.addListener({ onReturn: ({ id, outcome }) => void heard.push(`${id} ${outcome}`) });
     cluster.runUntil(ms(1_000));
     expect(heard).toEqual(["o1 ok", "o2 fail", "o3 info"]);
   });

@@ -10,7 +10,8 @@ import type { Comparison, EditsRecording } from "../../check/edits/recording.ts"
 import { finalRequestId } from "../../check/final-requests.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
-import type { CourseContext, Op } from "../workload.ts";
+import type { DriverContext } from "../run-driver.ts";
+import type { Op } from "../workload.ts";
 
 /** A late retry may still undo an agreement, so it must last this long. */
 const agreementUs = 10_000_000;
@@ -24,7 +25,7 @@ interface Result {
 
 export class EndPhase {
   private readonly cluster: Cluster;
-  private readonly context: CourseContext;
+  private readonly context: DriverContext;
   private readonly recording: () => EditsRecording;
   private readonly onAgreement: () => void;
   private rounds = 0;
@@ -33,7 +34,7 @@ export class EndPhase {
   /** What the last reads have shown, and since when. */
   private shown = { text: "", sinceUs: 0 };
 
-  constructor(cluster: Cluster, context: CourseContext, recording: () => EditsRecording, onAgreement: () => void) {
+  constructor(cluster: Cluster, context: DriverContext, recording: () => EditsRecording, onAgreement: () => void) {
     this.cluster = cluster;
     this.context = context;
     this.recording = recording;

@@ -9,7 +9,7 @@ import { type CustomResult, maxChoice } from "../../protocol/edits.ts";
 import type { NodeId } from "../../protocol.ts";
 import { generateKind, generateTimed, withinUs } from "../timed.ts";
 import type { Op, PlannedOperation, Workload } from "../workload.ts";
-import { EditsCourse } from "./course.ts";
+import { EditsDriver } from "./driver.ts";
 import { itemOf } from "./items.ts";
 import { checkSettings, type EditSettings, schema } from "./settings.ts";
 
@@ -108,7 +108,7 @@ export const edits: Workload<EditSettings> = {
   beginsWithoutFaults: true,
   draw: (settings, clients, _reruns, servers = ["n1"]) => draw(settings, clients, servers),
   operationSchema,
-  course: (settings, cluster, context) => new EditsCourse(settings, cluster, context),
+  driver: (settings, cluster, context) => new EditsDriver(settings, cluster, context),
   probes: () => [],
   onlyReads: ({ f }) => f === "read" || f === "list-custom-edits",
   kindsOf,

@@ -44,9 +44,16 @@ export class ClusterStage implements Stage {
   private readonly cluster: Cluster;
   private readonly schedule: FaultSchedule;
   private readonly listens: (node: NodeId) => boolean;
+  private readonly offerPlanned: (operation: PlannedOperation) => void;
   private isOver: (() => boolean) | undefined;
 
-  constructor(cluster: Cluster, schedule: FaultSchedule, { listens = () => true, hasFinished, timeoutsEndUs, roles }: StageView) {
+  constructor(
+    cluster: Cluster,
+    schedule: FaultSchedule,
+    { listens = () => true, hasFinished, timeoutsEndUs, roles }: StageView,
+    offerPlanned: (operation: PlannedOperation) => void,
+  ) {
+    this.offerPlanned = offerPlanned;
     this.cluster = cluster;
     this.schedule = schedule;
     this.listens = listens;
@@ -58,28 +65,31 @@ export class ClusterStage implements Stage {
   /** Returns when `direct` does, or when the run ends early. */
   play(direct: () => void): void {
     const { cluster } = this;
-    cluster.onTransmit = (from, to, message) => {
-      this.listener?.onSend(from, to, message);
+    const finishIfOver = (): void => {
       if (this.isOver?.() === true) cluster.finish();
     };
-    cluster.onReturn = (operation) => {
-      this.listener?.onReturn(operation);
-      if (this.isOver?.() === true) cluster.finish();
-    };
-    cluster.steps.onDiskUse = (node, use) => {
-      // Other directors expect to be asked only after a message.
-      if (this.listener?.onDiskUse === undefined) return;
-      this.listener.onDiskUse(node, use);
-      if (this.isOver?.() === true) cluster.finish();
-    };
+    const stopListening = cluster.addListener({
+      onTransmit: (from, to, message) => {
+        this.listener?.onSend(from, to, message);
+        finishIfOver();
+      },
+      onReturn: (operation) => {
+        this.listener?.onReturn(operation);
+        finishIfOver();
+      },
+      onDiskUse: (node, use) => {
+        // Other directors expect to be asked only after a message.
+        if (this.listener?.onDiskUse === undefined) return;
+        this.listener.onDiskUse(node, use);
+        finishIfOver();
+      },
+    });
     try {
       direct();
     } catch (error) {
       if (error !== stopped) throw error;
     } finally {
-      cluster.onTransmit = undefined;
-      cluster.steps.onDiskUse = undefined;
-      cluster.onReturn = () => {};
+      stopListening();
     }
   }
 
@@ -145,7 +155,7 @@ export class ClusterStage implements Stage {
   offer(operation: Omit<PlannedOperation, "atUs">): void {
     const planned = { ...operation, atUs: this.freeTimeUs() };
     this.operations.push(planned);
-    offerOperation(this.cluster, planned);
+    this.offerPlanned(planned);
     this.runUntil(planned.atUs);
   }
 
@@ -159,11 +169,4 @@ export class ClusterStage implements Stage {
     this.cluster.runUntil(untilUs);
     if (this.cluster.stop !== undefined) throw stopped;
   }
-}
-
-/** Schedules an operation of a plan. */
-export function offerOperation(cluster: Cluster, { id, client, atUs, op, via }: PlannedOperation): void {
-  if (via !== undefined) cluster.routes.direct(id, via);
-  if (cluster.offerPlanned === undefined) cluster.offer(atUs, client, id, op);
-  else cluster.offerPlanned(atUs, client, id, op);
 }

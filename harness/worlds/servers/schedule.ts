@@ -4,6 +4,7 @@
  */
 
 import type { Preemption, RequestStep, StepFault } from "../../check/checkers/instruments.ts";
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
 
 /** Where a request can be held: before it sends, before it receives, or when a timer of `ms` has expired. */
 export type Hold = { readonly kind: "send" | "receive" } | { readonly kind: "wait"; readonly ms: number };
@@ -180,4 +181,16 @@ function isAt({ preemptions: [point], steps, waits }: Runner, { kind }: Hold): b
   if ("after" in point) return point.fault === undefined && steps >= point.after;
   if ("before" in point) return kind === "send" && steps >= point.before - 1;
   return kind === "wait" && waits >= point.wait - 1;
+}
+
+/** Holds requests where a schedule says so. It calls `finish` on the cluster whenever the schedule has to choose again. */
+export interface Interleaver {
+  follow(schedule: Schedule | undefined): void;
+  stateOf(request: string): HoldState;
+  /** Lets go whatever the schedule admits now. */
+  release(): void;
+  /** Where background work is tested: the planned jobs that have run. */
+  readonly jobs?: RecordedOperation[];
+  /** Only on real processes: returns when the system has nothing left to do, or after `maxUs`. */
+  awaitQuiet?(maxUs: number): void;
 }

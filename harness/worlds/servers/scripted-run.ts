@@ -5,20 +5,9 @@ import type { RecordedOperation, Settled } from "../../check/checkers/recording.
 import type { Interruption, Script, ScriptedRun } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../sim/index.ts";
+import type { ClusterListener } from "../../sim/listeners.ts";
 import type { Setup } from "../world.ts";
-import { type HoldState, Schedule } from "./schedule.ts";
-
-/** Holds requests where a schedule says so. It calls `finish` on the cluster whenever the schedule has to choose again. */
-export interface Interleaver {
-  follow(schedule: Schedule | undefined): void;
-  stateOf(request: string): HoldState;
-  /** Lets go whatever the schedule admits now. */
-  release(): void;
-  /** Where background work is tested: the planned jobs that have run. */
-  readonly jobs?: RecordedOperation[];
-  /** Only on real processes: returns when the system has nothing left to do, or after `maxUs`. */
-  awaitQuiet?(maxUs: number): void;
-}
+import { type Interleaver, Schedule } from "./schedule.ts";
 
 export interface Direction {
   readonly instruments: (Instruments & Interleaver) | undefined;
@@ -49,7 +38,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
   const awaited = new Set<string>();
   const interruptions: Interruption[] = [];
   let schedule: Schedule | undefined;
-  cluster.onReturn = (operation) => {
+  const onReturn = (operation: ClientOperation): void => {
     ended.set(operation.id, operation);
     schedule?.ended(operation.id);
     if (schedule !== undefined) cluster.finish();
@@ -182,11 +171,20 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       for (const node of can.controlTime ? cluster.servers : []) cluster.jumpClock("clocks", node, byUs);
     },
   };
+  const unanswered = untilStopped(cluster, { onReturn }, () => script(run));
+  if (unanswered === undefined) return undefined;
+  return unanswered.length > 0 ? { unanswered } : { tookUs: Math.max(0, cluster.nowUs - healAtUs), unanswered };
+}
+
+/** Calls `work` while the listener listens. Returns undefined if the run ends early. */
+function untilStopped<T>(cluster: Cluster, listener: ClusterListener, work: () => T): T | undefined {
+  const stopListening = cluster.addListener(listener);
   try {
-    const unanswered = script(run);
-    return unanswered.length > 0 ? { unanswered } : { tookUs: Math.max(0, cluster.nowUs - healAtUs), unanswered };
+    return work();
   } catch (error) {
     if (error !== stopped) throw error;
     return undefined;
+  } finally {
+    stopListening();
   }
 }

@@ -2,7 +2,6 @@
 
 import type { CodePlace } from "../../check/checkers/code-events.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
-import type { Script } from "../../check/checkers/reruns.ts";
 import type { TableProgress } from "../../check/servers/disruptions.ts";
 import type { ContainerTraits } from "../../faults/fault.ts";
 import type { CodeMap } from "../../sim/servers/activity.ts";
@@ -14,7 +13,6 @@ import type { MaintenanceKind } from "../../workloads/servers/maintenance.ts";
 import type { RoundTripKind } from "../../workloads/workload.ts";
 import type { Findings } from "../scenario.ts";
 import type { ShortWait } from "./short-wait.ts";
-import type { Director } from "./stage.ts";
 
 export interface ServerWorld {
   /** The disk model of all its machines, unless a scenario selects one; default strict. */
@@ -127,10 +125,10 @@ export interface ServerOptions {
   readonly reuses?: "boot" | "run" | undefined;
   /**
    * Ends the run once its clients have their final responses, without watching the servers. It then shows only what has failed by that time.
-   * See also `mayEndEarly` of CourseContext.
+   * See also `mayEndEarly` of `DriverContext`.
    */
   readonly skipsWatch?: boolean;
-  /** See `CourseContext`. */
+  /** See `DriverContext`. */
   readonly skipsReopening?: boolean;
   /** A run with this digest has violated liveness although it had its control run, so its repetition needs none. */
   readonly confirmedDigest?: string | undefined;
@@ -138,11 +136,7 @@ export interface ServerOptions {
   readonly onRestart?: () => void;
   /** Goes on for this long after the end of the run, before it looks for a deadlock. In microseconds. */
   readonly lingersUs?: number;
-  /** Directs the clients, in the place of the plan's operations. */
-  readonly script?: Script;
-  /** Chooses the operations and further faults of a plan with `reactive`. */
-  readonly director?: Director | undefined;
-  /** Receives the findings of a directed run when its director begins. They grow while the run goes on. */
+  /** Receives the findings of a reactive run when its search begins. They grow while the run goes on. */
   readonly onDirect?: (findings: Findings) => void;
   /** Receives the layout of a service's table, and each row as soon as it has been measured. A run without faults may still correct that. */
   readonly onTableProgress?: ((progress: TableProgress) => void) | undefined;

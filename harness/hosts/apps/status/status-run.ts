@@ -108,11 +108,13 @@ export class StatusRun {
     const { cluster } = this;
     return async (url) => {
       const nodes = new Set<NodeId>();
-      cluster.onTransmit = (from, to, segment) => {
-        if (cluster.servers.includes(from) && (segment as Segment).kind === "data") nodes.add(to);
-      };
+      const stopListening = cluster.addListener({
+        onTransmit(from, to, segment) {
+          if (cluster.servers.includes(from) && (segment as Segment).kind === "data") nodes.add(to);
+        },
+      });
       const { reply } = await get(url);
-      cluster.onTransmit = undefined;
+      stopListening();
       return { reply, nodes };
     };
   }

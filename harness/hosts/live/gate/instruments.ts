@@ -9,8 +9,7 @@ import {
   type Variation,
 } from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";
-import type { HoldState, Schedule } from "../../../worlds/servers/schedule.ts";
-import type { Interleaver } from "../../../worlds/servers/scripted-run.ts";
+import type { HoldState, Interleaver, Schedule } from "../../../worlds/servers/schedule.ts";
 import { type Contents, mergeContents, type Store } from "../../common/store.ts";
 import type { LiveCluster } from "../cluster.ts";
 import { liveDatabases } from "../databases/index.ts";

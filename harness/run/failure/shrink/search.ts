@@ -488,9 +488,9 @@ function isOutageOfService({ scenario }: Prepared, { violation, activity }: Run)
   return scenario.services !== undefined && violation?.check === "liveness" && activity?.watchedUs === undefined;
 }
 
-/** A workload with a course waits through the whole settle time before its checker reports anything. */
+/** A workload with its own driver waits through the whole settle time before its checker reports anything. */
 function followsSettle({ workload }: Prepared, { violation }: Run): boolean {
-  return workload.course !== undefined && violation?.family === "checker";
+  return workload.driver !== undefined && violation?.family === "checker";
 }
 
 export function partsOf({ plan }: Candidate): number {

@@ -27,11 +27,11 @@ export function performAt(
   op: Op,
 ): ClientOperation | undefined {
   let ended: ClientOperation | undefined;
-  cluster.onReturn = (operation) => {
+  cluster.handleReturns((operation) => {
     if (operation.id !== id) return;
     ended = operation;
     cluster.finish();
-  };
+  });
   if (server !== undefined) cluster.routes.direct(id, server);
   cluster.offer(cluster.nowUs, client, id, op);
   while (ended === undefined && cluster.stop === undefined) cluster.linger(retryPauseUs.max);

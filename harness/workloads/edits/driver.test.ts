@@ -3,7 +3,7 @@ import { compareReplicas } from "../../check/edits/compare.ts";
 import type { Context, EditOperation, Request } from "../../protocol.ts";
 import { boot, ms } from "../../sim/testing/world.ts";
 import { recordedOperation } from "../../worlds/recording.ts";
-import { EditsCourse } from "./course.ts";
+import { EditsDriver } from "./driver.ts";
 import { itemOf } from "./items.ts";
 import { schema } from "./settings.ts";
 
@@ -20,7 +20,7 @@ function open(settings = {}, mayEndEarly = false) {
   cluster.lives!.profileOf = (node) => (node === "n3" ? "other" : "own");
   const history = () => cluster.operations.map(recordedOperation);
   const context = { clients: cluster.clients, settleUs: ms(60_000), timeoutUs: ms(500), servers: () => cluster.servers, history };
-  const course = new EditsCourse(schema.parse({ operations: 1, within: "1s", ...settings }), cluster, {
+  const driver = new EditsDriver(schema.parse({ operations: 1, within: "1s", ...settings }), cluster, {
     ...context,
     mayEndEarly,
   });
@@ -28,7 +28,7 @@ function open(settings = {}, mayEndEarly = false) {
   const play = (...plan: string[]) => {
     for (const [i, line] of plan.entries()) {
       const [at, replica, f, item] = line.split(" ") as [string, string, string, string];
-      course.offer({
+      driver.offer({
         id: `o${i}`,
         client: replica === "n9" ? "c1" : replica.replace("n", "c"),
         atUs: ms(Number(at)),
@@ -43,8 +43,8 @@ function open(settings = {}, mayEndEarly = false) {
   };
   const end = () => {
     cluster.heal();
-    const settled = course.settle(false);
-    const { edits } = course.record();
+    const settled = driver.settle({ isExcused: false });
+    const { edits } = driver.record();
     return { settled, comparison: edits!.comparison!, problem: compareReplicas(history(), edits!, edits!.comparison!)?.name };
   };
   return { items, cluster, play, end };

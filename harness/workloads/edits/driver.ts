@@ -1,24 +1,25 @@
-/** The course of a run of the workload `edits`: it makes the planned edits, has the replicas compared at the end, and records both. */
+/** Drives a run of the workload `edits`: makes the planned edits, has the replicas compared at the end, and records both. */
 
 import type { Recording, Settled } from "../../check/checkers/recording.ts";
 import type { Comparison, EditsRecording } from "../../check/edits/recording.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { parseDuration } from "../../text/units.ts";
-import type { Course, CourseContext, PlannedOperation } from "../workload.ts";
+import type { DriverContext, RunDriver, SettlePhase } from "../run-driver.ts";
+import type { PlannedOperation } from "../workload.ts";
 import { BusyReplicas } from "./busy-replicas.ts";
 import { Editor } from "./editor.ts";
 import { EndPhase } from "./end-phase.ts";
 import { type EditSettings, parseSavedRule } from "./settings.ts";
 
-export class EditsCourse implements Course {
+export class EditsDriver implements Partial<RunDriver> {
   private readonly cluster: Cluster;
-  private readonly context: CourseContext;
+  private readonly context: DriverContext;
   private readonly rules: Pick<EditsRecording, "saved" | "hasItems" | "hasCustomEdits">;
   private readonly editor: Editor;
   private readonly busyReplicas: BusyReplicas | undefined;
   private comparison: Comparison | undefined;
 
-  constructor({ mix, saved, "tabs-apart": apart }: EditSettings, cluster: Cluster, context: CourseContext) {
+  constructor({ mix, saved, "tabs-apart": apart }: EditSettings, cluster: Cluster, context: DriverContext) {
     this.cluster = cluster;
     this.context = context;
     this.rules = { saved: parseSavedRule(saved)!, hasItems: mix.add > 0, hasCustomEdits: mix.custom > 0 };
@@ -31,7 +32,7 @@ export class EditsCourse implements Course {
     this.busyReplicas?.countFrom(planned.atUs);
   }
 
-  settle(isExcused: boolean): Settled {
+  settle({ isExcused }: Pick<SettlePhase, "isExcused">): Settled {
     const onAgreement = (): void => this.busyReplicas?.countFrom(this.cluster.nowUs);
     const { comparison, settled } = new EndPhase(this.cluster, this.context, () => this.edits, onAgreement).run(isExcused);
     this.comparison = comparison;
