@@ -1,6 +1,7 @@
 /** The parts of a secret value, and the ways in which programs write them. */
 
-import { isCredential } from "./credentials.ts";
+import escapeStringRegexp from "escape-string-regexp";
+import { credentialsIn, isCredential } from "./credentials.ts";
 
 /** A text may be cut in the middle of a value, so a beginning or end of this length counts as the value. */
 export const shortestPart = 12;
@@ -9,7 +10,6 @@ export const longestWhole = 4_000;
 /** The value of a variable that is not named like a credential, such as "true" or "3000", is a secret only from this length on. */
 const shortestOther = 8;
 
-export const inRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 const inHex = (text: string): string => Buffer.from(text).toString("hex");
 
@@ -56,7 +56,7 @@ export function escapedPattern(secret: string): RegExp | undefined {
     const hex = anyCase(code.toString(16));
     const bytes = anyCase(inHex(sign)).replace(/(?:\d|\[..\]){2}/g, "(?:%(?:25)?|\\\\+x)$&");
     const name = namedEntities[sign] ?? "[A-Za-z]{2,8}";
-    const own = sign === "'" ? "'(?:\\\\+''|'+)?" : sign === " " ? "[ +]" : inRegExp(sign);
+    const own = sign === "'" ? "'(?:\\\\+''|'+)?" : sign === " " ? "[ +]" : escapeStringRegexp(sign);
     const letter = Object.hasOwn(letterEscapes, sign) ? `|\\\\+${letterEscapes[sign]}` : "";
     return `(?:&(?:amp;)?(?:#0*${code}|#[xX]0*${hex}|${name});|\\\\+u0*${hex}|${bytes}${letter}|\\\\{0,8}${own})`;
   });
@@ -91,6 +91,12 @@ export function partsOf(name: string, value: string): SecretPart[] {
     ...(user === undefined ? [] : [part(".user", user)]),
     ...lines.flatMap((line, i) => (line.length >= shortestPart ? part(`.line${i + 1}`, line, isNamed) : [])),
   ].flatMap(withPieces);
+}
+
+/** The credentials in a value that is a configuration or a command line. */
+export function credentialsInside(_name: string, value: string): SecretPart[] {
+  const texts = credentialsIn(value).flatMap((found) => Object.values(found));
+  return texts.map((text, i) => ({ suffix: `.part${i + 1}`, text, isCredential: true }));
 }
 
 /** The last piece takes the rest, so that none is short. */

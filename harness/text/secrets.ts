@@ -11,11 +11,20 @@
  * - to the console and the reports, for what does not come from a run, such as a scenario's own settings (`project/output-mask.ts`).
  */
 
+import escapeStringRegexp from "escape-string-regexp";
 import { namesCredential } from "./credential-names.ts";
-import { credentialsIn, type Variables } from "./credentials.ts";
+import type { Variables } from "./credentials.ts";
 import { hasOnlyCommonWords, isCommonWord, isPartOfName, isShort } from "./ordinary-values.ts";
 import { ByteLists } from "./secret-bytes.ts";
-import { encodings, escapedPattern, inRegExp, longestWhole, partsOf, type SecretPart, shortestPart } from "./secret-spellings.ts";
+import {
+  credentialsInside,
+  encodings,
+  escapedPattern,
+  longestWhole,
+  partsOf,
+  type SecretPart,
+  shortestPart,
+} from "./secret-spellings.ts";
 
 export type { Variables };
 
@@ -65,19 +74,20 @@ export class Secrets {
   constructor(files: readonly Variables[], { names = [], hidesTokens = true }: SecretsOptions = {}) {
     this.hidesTokens = hidesTokens;
     const counts = new Map<string, number>();
-    for (const [name, value] of files.flatMap((file) => Object.entries(file))) {
-      const count = (counts.get(name) ?? 0) + 1;
-      counts.set(name, count);
-      const inside = credentialsIn(value).flatMap((found) => Object.values(found));
-      const parts = [
-        ...partsOf(name, value),
-        ...inside.map((text, i) => ({ suffix: `.part${i + 1}`, text, isCredential: true })),
-      ];
-      for (const part of parts) this.add(name, `${name}${count > 1 ? `.${count}` : ""}${part.suffix}`, part, names);
-    }
+    const variables = files
+      .flatMap((file) => Object.entries(file))
+      .map(([name, value]) => {
+        const count = (counts.get(name) ?? 0) + 1;
+        counts.set(name, count);
+        return { name, value, id: count > 1 ? `${name}.${count}` : name };
+      });
+    // A credential inside a value may be a variable too, whose name says more.
+    for (const split of [partsOf, credentialsInside])
+      for (const { name, value, id } of variables)
+        for (const part of split(name, value)) this.add(name, `${id}${part.suffix}`, part, names);
     this.escaped.sort((a, b) => b.length - a.length);
     const ordered = [...this.spellings.keys()].sort((a, b) => b.length - a.length);
-    const anyOf = (texts: readonly string[]): string => [...new Set(texts)].map(inRegExp).join("|") || "(?!)";
+    const anyOf = (texts: readonly string[]): string => [...new Set(texts)].map(escapeStringRegexp).join("|") || "(?!)";
     this.pattern = new RegExp(anyOf(ordered), "g");
     this.cuttable = ordered.filter((text) => this.spellings.get(text)!.ordinary === undefined);
     this.edges = new RegExp(
@@ -181,7 +191,7 @@ export function withNames(masked: string, names: readonly string[], mask: Mask):
   for (const name of names) {
     const garbled = mask(name);
     if (garbled === name || /^\$\w+$/.test(garbled)) continue;
-    text = text.replace(new RegExp(`(?<!\\w)${inRegExp(garbled)}(?!\\w)`, "g"), () => name);
+    text = text.replace(new RegExp(`(?<!\\w)${escapeStringRegexp(garbled)}(?!\\w)`, "g"), () => name);
   }
   return text;
 }

@@ -86,20 +86,27 @@ function whyNoScripts({ name, services }: LiveApp): string | undefined {
   return `rewinds the app's database, and on real processes it does that only with a server that it has started itself; add a role such as db: postgres() to ${name} (supported: ${supported.join(", ")}), and give the app its node.address()`;
 }
 
+function filesOf(
+  { bundle, from, root, entries, nativeRoles, nativeClient }: LiveApp,
+  kept: string,
+  isIsolated: boolean,
+): AppFiles {
+  return { bundle, from, root, kept, entries, nativeRoles, nativeClient, isIsolated };
+}
+
+const oldAppOf = (old: System | undefined): LiveApp | undefined => (old?.world as LiveWorld | undefined)?.app;
+
+/** Whether a program of this app could ignore the address of its database role, and use the developer's own database. */
+function needsGuard({ services, shapes }: LiveApp): boolean {
+  return (
+    Object.keys(services).length > 0 && Object.values(shapes).some(({ kind }) => ["command", "go", "executable"].includes(kind))
+  );
+}
+
 /** `folder`: the URL of the folder that contains the app's bundles. */
 export function hostLive(app: LiveApp, folder: string): System {
   const { name, description, timeoutMs, roles, from, root, nativeClient } = app;
   const kept = fileURLToPath(new URL(".", folder));
-  const filesOf = ({ bundle, from, root, entries, nativeRoles, nativeClient }: LiveApp, isIsolated: boolean): AppFiles => ({
-    bundle,
-    from,
-    root,
-    kept,
-    entries,
-    nativeRoles,
-    nativeClient,
-    isIsolated,
-  });
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
   );
@@ -109,10 +116,6 @@ export function hostLive(app: LiveApp, folder: string): System {
     roles.map((role) => role.name),
   );
   const inspection = { services: app.services, timings: { pausesMs: {}, lagsMs: {} } };
-  const oldAppOf = (old: System | undefined): LiveApp | undefined => (old?.world as LiveWorld | undefined)?.app;
-  const needsGuard =
-    Object.keys(app.services).length > 0 &&
-    Object.values(app.shapes).some(({ kind }) => ["command", "go", "executable"].includes(kind));
   const guarded = new Set<string>();
   const world: LiveWorld = {
     ...appCapabilities,
@@ -144,7 +147,7 @@ export function hostLive(app: LiveApp, folder: string): System {
       // The guard against a developer's own database checks the version that starts first. So the new one runs once by itself.
       if (
         !isIsolated &&
-        needsGuard &&
+        needsGuard(app) &&
         scenario.old !== undefined &&
         scenario.old.only === undefined &&
         !guarded.has(JSON.stringify(scenario.options))
@@ -159,8 +162,8 @@ export function hostLive(app: LiveApp, folder: string): System {
       beginRunSecrets();
       const recording = runLive(setup, plan, seed, options, {
         confinement,
-        system: { ...filesOf(app, isIsolated), observations },
-        old: old && filesOf(old, isIsolated),
+        system: { ...filesOf(app, kept, isIsolated), observations },
+        old: old && filesOf(old, kept, isIsolated),
         migrationOf: (database) => liveMigrationOf(database, old!, app) as PendingMigration,
         inspection: setup.workload.usesInstruments && inspection,
         nodes: (remote, instruments) => ({

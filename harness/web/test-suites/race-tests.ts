@@ -33,11 +33,7 @@ export async function raceTests(given: RaceOptions, listener: SuiteListener, int
   const options: SuiteOptions = { ...given, isIsolated: confinement.kind === "sandbox" };
   const time = new AbortController();
   if (options.timeMs !== undefined) setTimeout(() => time.abort(), Math.min(options.timeMs, 2 ** 31 - 1)).unref();
-  const agents = {
-    node: helperFile("race-agent"),
-    nodeSetup: helperFile("race-setup"),
-    python: fileURLToPath(new URL("agents/python", import.meta.url)),
-  };
+  const agents = agentFiles();
   const { isIsolated, isReplay } = options;
   const notes = (isIsolated ? [] : abandonedJournals(options.folder)).map((folder) =>
     warning(
@@ -115,6 +111,12 @@ export async function raceTests(given: RaceOptions, listener: SuiteListener, int
   const isInterrupted = interrupt?.aborted === true;
   return { ...joinRuns([outcome]), notes: [...outcome.notes, ...notes], tests, problem, isInterrupted };
 }
+
+const agentFiles = (): Order["agents"] => ({
+  node: helperFile("race-agent"),
+  nodeSetup: helperFile("race-setup"),
+  python: fileURLToPath(new URL("agents/python", import.meta.url)),
+});
 
 /**
  * A state exists only while its test is paused, so a search with a time limit goes breadth first by running the tests twice. That needs
