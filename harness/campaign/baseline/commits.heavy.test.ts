@@ -162,6 +162,22 @@ describe("a baseline of an edition in which the seeds gave other runs", () => {
     expect(await gate(code, ofThisEdition)).toMatchObject({ status: "inconclusive" });
   });
 
+  it("counts a more frequent check only if more runs fail in all", async () => {
+    const forgetMost = (entry: BaselineEntry): BaselineEntry => {
+      if (entry.check !== "linearizable") return entry;
+      const symptoms = Object.fromEntries(Object.keys(entry.seeds!.symptoms).map((symptom) => [symptom, ""]));
+      return { ...entry, failed: 1, seeds: { ...entry.seeds!, symptoms } };
+    };
+    const results = [];
+    for (const one of [{ drops: 1, ...complains }, { drops: 1 }])
+      results.push(await gate(one, (await recordEarlier(one)).map(forgetMost)));
+    expect(results).toMatchObject([{ status: "known" }, { status: "inconclusive" }]);
+  });
+
+  it("does not pass a second bug with the known story in other seeds", async () => {
+    expect((await gate({ ...code, dropsIf: 0 }, await recordEarlier(code))).status).toBe("inconclusive");
+  });
+
   it.each<Code>([{ forgetsSync: true }, { complains: true }, { lies: true }])("does not pass the second bug %j", async (bug) => {
     expect((await gate({ ...code, ...bug }, await recordEarlier(code))).status).not.toBe("known");
   });

@@ -3,7 +3,7 @@
  *
  * In another edition, a seed may give another run although the code is unchanged. The check, the symptoms and the counterexample of an entry
  * still identify its bug. But a difference in its seeds, its rate or its figures may be due to seedquake and not to a commit. Such a difference
- * is therefore never called new. Seeds that have got worse are cleared if their stories are the known ones, and anything else is inconclusive.
+ * is therefore never called new. It is cleared if hardly more runs fail and their stories are the known ones, and is otherwise inconclusive.
  *
  * Releases up to 0.11.0 recorded no symptoms, and mostly only the first violation of a run. Their entries cannot rule out a second bug, so they
  * are not compared at all until the baseline is updated.

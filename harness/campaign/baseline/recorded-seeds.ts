@@ -249,10 +249,14 @@ interface Changes {
 
 const sizeOf = ({ only, earlier }: Changes): number => only.length + earlier.length;
 
+const pValueOf = (worse: number, better: number): number => (worse > imbalance * better ? signPValue(worse, better) : 1);
+
+/** Whether the sign test rules out chance for these numbers of seeds. */
+export const isBeyondChance = (worse: number, better: number): boolean => pValueOf(worse, better) < significance;
+
 /** Applies the sign test to the failing seeds, with and without their times. The result is empty unless far more have got worse. */
 function worseningOf(subject: string, before: Occurrences, now: Occurrences): Worsening[] {
   const [better, worse] = [changesFrom(before, now), changesFrom(now, before)];
-  const pValueOf = (heads: number, tails: number): number => (heads > imbalance * tails ? signPValue(heads, tails) : 1);
   const pValue = Math.min(pValueOf(worse.only.length, better.only.length), pValueOf(sizeOf(worse), sizeOf(better)));
   return pValue < 1 ? [{ pValue, doubt: doubtAbout(subject, worse, better) }] : [];
 }

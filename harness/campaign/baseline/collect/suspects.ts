@@ -91,11 +91,11 @@ export class Suspects {
     return comparison?.worseSeeds() ?? comparison?.addedSeeds();
   }
 
-  /** Like `worseningOf`. Another edition may explain that seeds have got worse, so they then count only if one has an unknown story. */
+  /** Like `worseningOf`. Another edition may explain a few worse seeds, or other checks in runs that failed anyway, if their stories are known. */
   private async unexplainedWorseningOf(finding: SampledFinding): Promise<SeedDoubt | undefined> {
     const doubt = this.worseningOf(finding);
     const comparison = this.all.comparisonOf(finding);
-    if (doubt === undefined || comparison?.isOfOtherEdition !== true) return doubt;
+    if (doubt === undefined || comparison?.isOfOtherEdition !== true || this.all.hasMoreFailingSeeds) return doubt;
     for (const seed of doubt.seeds!.slice(0, maxWorseSeeds)) {
       const failure = await this.further.at(seed, finding, comparison.symptoms);
       if (failure === undefined || !(await this.comparer.hasKnownStory(failure))) return { ...doubt, seed };

@@ -42,14 +42,14 @@ describe.skipIf(unsupportedPlatform() !== undefined || lacks("gcc"))("the files 
     expectBug("c.power-cut", "unique", "both got 1"),
   );
 
-  it.each(["crash", "assertion", "starts", "power-cut"])("the baseline still matches the failure %s", async (name) => {
-    await expectCommand(`run c.yaml --case ${name} --baseline baseline.json --workers 1 --futures 1`, 0, "1 known");
+  it.each(["crash", "assertion", "starts", "power-cut"])("the baseline of %s opens, and asks for an update", async (name) => {
+    await expectCommand(`run c.yaml --case ${name} --baseline baseline.json --workers 1 --futures 1`, 3, "rule earlier-version");
   });
 
-  it("a baseline still matches a hung recovery, which it knows as a violation of liveness", async () => {
+  it("a baseline that knows a hung recovery as a violation of liveness asks for an update", async () => {
     const run = "run hangs.yaml --workers 1 --futures 1 --shrink none";
     await expectCommand(run, 1, "starts is violated");
-    await expectCommand(`${run} --baseline hangs.json`, 0, "1 known");
+    await expectCommand(`${run} --baseline hangs.json`, 3, "rule earlier-version");
   });
 
   it("the journals of two shards merge and resume", async () => {

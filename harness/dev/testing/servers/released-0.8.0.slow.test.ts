@@ -30,8 +30,12 @@ function testFiles(server: string, bugs: Readonly<Record<string, readonly string
   it.each(Object.entries(bugs))("the counterexample %s still shows its bug", (name, texts) =>
     expectCommand(`replay counterexamples/${server}.${name}.yaml --futures 1`, 1, ...texts));
 
-  it.each(Object.keys(bugs))("the baseline still matches the failure %s", (name) =>
-    expectCommand(`run ${server}.yaml --case ${name} --baseline baseline.json --workers 1 --futures 1`, 0, "1 known"));
+  it.each(Object.keys(bugs))("the baseline of %s opens, and asks for an update", (name) =>
+    expectCommand(
+      `run ${server}.yaml --case ${name} --baseline baseline.json --workers 1 --futures 1`,
+      3,
+      "rule earlier-version",
+    ));
 }
 
 describe.skipIf(unsupportedPlatform() !== undefined || lacks("gcc"))("the files of a C server:", () => {
@@ -56,14 +60,20 @@ describe("the files of 0.9.0 for the same Node.js server:", () => {
   it.each(["errors", "hangs"])("the counterexample %s still shows its bug", (name) =>
     expectCommand(`replay counterexamples-0.9.0/node.${name}.yaml --futures 1`, 1, "liveness is violated"));
 
-  it("the baseline still matches", () =>
-    expectCommand("run node.yaml --case errors --baseline baseline-0.9.0.json --workers 1 --futures 1", 0, "1 known"));
+  it("the baseline asks for an update", () =>
+    expectCommand(
+      "run node.yaml --case errors --baseline baseline-0.9.0.json --workers 1 --futures 1",
+      3,
+      "rule earlier-version",
+    ));
 });
 
 describe.each(["0.10.0", "0.11.0", "0.12.0"])("the files of %s for the same Node.js server:", { tags: "gate" }, (version) => {
   it("the counterexample still shows its bug", () =>
     expectCommand(`replay counterexamples-${version}/node.errors.yaml --futures 1`, 1, "liveness is violated"));
 
-  it("the baseline still matches", () =>
-    expectCommand(`run node.yaml --case errors --baseline baseline-${version}.json --workers 1 --futures 1`, 0, "1 known"));
+  it("the baseline matches if it has symptoms, and otherwise asks for an update", () => {
+    const [status, text] = version === "0.12.0" ? [0, "1 known"] : [3, "rule earlier-version"];
+    return expectCommand(`run node.yaml --case errors --baseline baseline-${version}.json --workers 1 --futures 1`, status, text);
+  });
 });
