@@ -138,14 +138,21 @@ function cacheOutside(repository: string): string {
   return temporary;
 }
 
+/** This name is reserved, and never resolves. */
+const noHost = "no-database.invalid";
+
+/** A build script may run migrations, and those of an old version must not reach the user's database. Generators still need a valid URL. */
+const withoutDatabase = (value: string): string =>
+  value.replace(/^((?:jdbc:)?(?:postg|mysql|mariadb|mongodb|redis|sqlserver|libsql|prisma)[\w+]*:\/\/).*/is, `$1${noHost}/none`);
+
 function runBuild(command: string, cwd: string, repository: string): void {
   const isOutside = (path: string): boolean => !isAbsolute(path) || !isInside(repository, path);
   const variables = environment().flatMap(([name, value]) => {
     const kept = value.split(delimiter).filter(isOutside);
-    return kept.length === 0 ? [] : [[name, kept.join(delimiter)]];
+    return kept.length === 0 ? [] : [[name, withoutDatabase(kept.join(delimiter))]];
   });
   process.stderr.write(`building the old version once, in ${cwd}: ${command}\n`);
-  const env = Object.fromEntries(variables);
+  const env = { ...Object.fromEntries(variables), PGHOST: noHost, MYSQL_HOST: noHost };
   const { status, stdout, stderr, error } = spawnSync(command, { cwd, env, shell: true, encoding: "utf8", maxBuffer: 2 ** 28 });
   if (status === 0) return;
   const output = error?.message ?? `${stdout}${stderr}`.trim().split("\n").slice(-8).join("\n");

@@ -73,6 +73,12 @@ test("neither an export nor its build changes the working tree, .git or node_mod
   expect(snapshot()).toEqual(before);
 });
 
+test("a build does not get the address of the user's database", () => {
+  vi.stubEnv("DATABASE_URL", "postgres://dev@localhost:5432/shop");
+  const built = exported("HEAD", 'printf "$DATABASE_URL $PGHOST" > address');
+  expect(read("address", built)).toBe("postgres://no-database.invalid/none no-database.invalid");
+});
+
 test("a build does not write through a committed link to the working tree", () => {
   symlinkSync(at("node_modules"), at("vendor"));
   git("add", "vendor");

@@ -42,3 +42,10 @@ it("keeps the length and the words of binary data, and all of it if the system h
   expect(withoutSecrets(result, masking)).toEqual({ ...result, trace: [{ value: { bytes: "\x1a\x1a\x1a\x1a\x1aredFox\x1a" } }] });
   expect(withoutSecrets(result, maskingOf([], { outer: [{ GITHUB_TOKEN: secret }] }))).toEqual(result);
 });
+
+it("does not let a plain word in the environment change a result", () => {
+  const result = { signature: "inventory went negative", output: Array.from({ length: 20 }, (_, i) => 40 + i) };
+  expect(withoutSecrets(result, maskingOf([{ PIN: "12345678" }], { outer: [{ POSTGRES_PASSWORD: "inventory" }] }))).toEqual(
+    result,
+  );
+});

@@ -36,10 +36,11 @@ interface FurtherSecrets {
 /** `own`: the secrets that the system under test is known to get. */
 export function maskingOf(own: readonly Variables[], { names, learned = [], outer = [] }: FurtherSecrets = {}): ScenarioSecrets {
   const hasOwn = !new Secrets([...own, ...learned], { names }).isEmpty;
-  // Otherwise a result would differ on a machine that has an unrelated token in its environment.
+  // Otherwise a result would differ on a machine that has an unrelated token in its environment, or a password that is a plain word.
   const options = { names, hidesTokens: hasOwn };
-  const given = new Secrets([...own, ...outer], options);
-  return { all: learned.length === 0 ? given : new Secrets([...own, ...outer, ...learned], options), given, hasOwn };
+  const known = [...own, ...new Secrets(outer, options).distinctive];
+  const given = new Secrets(known, options);
+  return { all: learned.length === 0 ? given : new Secrets([...known, ...learned], options), given, hasOwn };
 }
 
 /** Tasks of one scenario follow each other, and a mask is costly to make. */
@@ -51,7 +52,14 @@ export function secretsOf(scenario: Scenario, catalogue: Catalogue): ScenarioSec
   const { args, old, workload } = scenario;
   // The options of a protocol are numbers and choices that its code lists. Those of other systems are variables.
   const settings = [world.runs === "protocol" ? {} : [scenario.options, old?.options], args, old?.args, workload.settings];
-  const names = [...scenario.servers.map(({ id }) => id), ...scenario.clients, scenario.file, ...(world.publicNames ?? [])];
+  const names = [
+    ...scenario.servers.map(({ id }) => id),
+    ...scenario.clients,
+    scenario.file,
+    workload.name,
+    ...scenario.check,
+    ...(world.publicNames ?? []),
+  ];
   const learned = world.learnedSecrets ?? [];
   const key = JSON.stringify([scenario.protocol, old?.protocol, workload.name, settings, names, learned.length]);
   if (last?.key === key && last.catalogue === catalogue) return last.secrets;
@@ -74,7 +82,7 @@ const dataFields = wordsIn("output body form headers value data rows decoded sho
 const messageFields = wordsIn("message meant changed");
 /** Outside such data, a word in these fields is an identifier that reports depend on, even if a password such as "fail" equals it. */
 const identifierFields = wordsIn(
-  "by call channel check code f family fate fault how id kind language op outcome phase tcp type unknownCode verb verdict why world",
+  "by call channel check code f family fate fault how id kind language model op outcome phase tcp type unknownCode verb verdict why world",
 );
 
 /** Other keys come from the system, as those of a count by the names of facts do. */

@@ -4,7 +4,8 @@ const oneOf = (words: string): string => `(?:${words.trim().split(/\s+/).join("|
 
 /** A name ends in one of these, also without a separator, as in PGPASSWORD and `requirepass`. */
 const joinedEnding = oneOf(`PASS PASSWOR[DT] PASSWD PASSPHRASE PASSCODE SECRET TOKEN AUTH AUTHORIZATION COOKIE CREDENTIAL
-  SIGNATURE JWT KEY SESSION(?:_?ID)? WEBHOOK(?:_UR[LI])? KEY_(?:ID|BASE)`);
+  SIGNATURE JWT SESSION(?:_?ID)? WEBHOOK(?:_UR[LI])? KEY_(?:ID|BASE)
+  (?:SECRET|ACCESS|API|APP|AUTH|PRIVATE|ENCRYPTION|SIGNING|MASTER|SHARED|LICENSE|SUBSCRIPTION)_?KEY`);
 /** These are the ends of other words too, as in SPIN. */
 const separateEnding = oneOf("PW PIN OTP SALT PEPPER SIG SID PAT CREDS? [CX]SRF");
 const credentialEnding = new RegExp(`(?:${joinedEnding}S?|(?:^|_)${separateEnding}|(?<!^OLD)(?<=.)PWD)$`);
@@ -20,12 +21,14 @@ const describingEnding = new RegExp(
     ALG(?:ORITHM)? ENCRYPTION ENCODING PROVIDER MANAGER STORE BACKEND DRIVER TABLE COLUMN ISSUER AUDIENCE SCOPES? REGION VERSION POLICY USER(?:NAME)?
     ENABLED? REQUIRED TTL EXPIR\\w+ LIFETIME DURATION TIMEOUT INTERVAL AGE MS SECONDS MINUTES HOURS DAYS LENGTH SIZE LIMIT COUNT ROUNDS COST`)}$`,
 );
-const switchOrLimit = new RegExp(`^${oneOf("MAX MIN NUM USE ENABLE DISABLE ALLOW SKIP NO")}_`);
 
-/** Keys of data structures and of projects, the names of Kubernetes objects, the directives of proxies, and other words with such an end. */
-const otherThing = new RegExp(
-  `${oneOf(`PUBLIC PARTITION SORT SHARD CACHE ROUTING IDEMPOTENCY PRIMARY FOREIGN TOPOLOGY LOCK QUEUE STREAM LABEL PROJECT PLAN STEP
-    HOT MON TUR VAL`)}_?KEYS?$|EXISTING|PULL_?SECRET|(?:PROXY|CGI|SGI|GRPC)_PASS$|(?:BY|COM)PASS$|(?:DESKTOP|XDG|TERM)_SESSION`,
+/** Limits and switches, the names of Kubernetes objects, the directives of proxies, and other words with such an end. */
+const otherThing =
+  /^(?:MAX|MIN|NUM)_\w*TOKENS$|^ALLOW_EMPTY_|EXISTING_?SECRET$|PULL_?SECRET|(?:PROXY|CGI|SGI|GRPC)_PASS$|(?:BY|COM)PASS$|(?:DESKTOP|XDG|TERM)_SESSION|(?:PUBLIC|IDEMPOTENCY)_?KEYS?$|(?:MON|TUR|VAL)KEYS?$/;
+
+/** These are usually the keys of data structures or projects. */
+const keyOfData = new RegExp(
+  `(?:^|_)${oneOf("PARTITION SORT SHARD CACHE ROUTING FOREIGN TOPOLOGY LOCK QUEUE LABEL PROJECT PLAN STEP")}_?KEYS?$`,
 );
 
 /** `auth.secretKey` and `auth-secret-key` are both AUTH_SECRET_KEY. */
@@ -37,11 +40,19 @@ export function variableNameFor(name: string): string {
     .toUpperCase();
 }
 
-/** Whether a setting with this name holds a credential: `ADMIN_PASSWORD`, `auth.secretKey`, `--api-key`, `passwords.anna`. */
-export function namesCredential(name: string): boolean {
+/** "key": it ends in that word, as STRIPE_KEY and REDIS_KEY do, so only the value can tell. "data-key": the same, but a credential is unlikely. */
+export function kindOfName(name: string): "credential" | "key" | "data-key" | undefined {
   // In capitals, this is the shell's working directory.
-  if (name === "pwd" || name === "Pwd") return true;
+  if (name === "pwd" || name === "Pwd") return "credential";
   const plain = variableNameFor(name).replace(/(?:_?\d+|_VALUE|_(?:OLD|NEW|TEST|LIVE|DEV|PROD|HEX|BASE64|B64|PEM|JSON))$/, "");
-  if (otherThing.test(plain) || switchOrLimit.test(plain)) return false;
-  return credentialEnding.test(plain) || (credentialWord.test(plain) && !describingEnding.test(plain));
+  if (otherThing.test(plain)) return undefined;
+  if (credentialEnding.test(plain) || (credentialWord.test(plain) && !describingEnding.test(plain))) return "credential";
+  if (!/KEYS?$/.test(plain)) return undefined;
+  return keyOfData.test(plain) ? "data-key" : "key";
+}
+
+/** Whether a setting with this name may hold a credential: `ADMIN_PASSWORD`, `auth.secretKey`, `--api-key`, `passwords.anna`. */
+export function namesCredential(name: string): boolean {
+  const kind = kindOfName(name);
+  return kind === "credential" || kind === "key";
 }

@@ -7,7 +7,7 @@ const words = (text) => text.trim().split(/\s+/);
 it.each(
   words(`DB_PASSWORD PGPASSWORD MYSQL_PWD requirepass auth.secretKey x-api-key STRIPE_KEY OPENAI_API_KEY_2 AWS_ACCESS_KEY_ID
   SECRET_KEY_BASE GITHUB_TOKEN TOKEN_FOR_BILLING npm_config__authToken SLACK_WEBHOOK_URL JWT_SECRET HASH_SALT GITHUB_PAT user[password]
-  Authorization cookie passwords.anna STRIPE_KEY_LIVE`),
+  Authorization cookie passwords.anna STRIPE_KEY_LIVE NO_REPLY_PASSWORD EXISTING_USER_PASSWORD COSMOS_PRIMARY_KEY SNAPSHOT_KEY`),
 )("%s is the name of a credential", (name) => expect(namesCredential(name)).toBe(true));
 
 it.each(
@@ -25,10 +25,22 @@ it("finds credentials by name, and inside other values", () => {
       TOKEN: "/run/secrets/token",
       DB_PASSWORD: `\${OTHER}`,
       key: "account",
+      REDIS_KEY: "counter",
+      CACHE_KEY: "user-profile-cache",
+      PARTITION_KEY: "k3x9q7w2z",
+      ADMIN_PASSWORD: "$uperhorse",
       HOST: "db.internal",
     }),
   );
-  expect(found.flatMap(Object.values).sort()).toEqual(["/Zk3+abc", "4711", "fig-tree", "pear-tree", "plum-tree"]);
+  expect(found.flatMap(Object.values).sort()).toEqual([
+    "$uperhorse",
+    "/Zk3+abc",
+    "4711",
+    "fig-tree",
+    "k3x9q7w2z",
+    "pear-tree",
+    "plum-tree",
+  ]);
 });
 
 it.each([

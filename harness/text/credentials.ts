@@ -1,6 +1,6 @@
 /** Finds the credentials among settings, by their names or by their place in a command line, a script or a configuration file. */
 
-import { namesCredential, variableNameFor } from "./credential-names.ts";
+import { kindOfName, namesCredential, variableNameFor } from "./credential-names.ts";
 
 /** Values by name, as in a .env file. */
 export type Variables = Readonly<Record<string, string>>;
@@ -46,10 +46,9 @@ const places: readonly RegExp[] = [
 const pair = pattern(String.raw`^[\w.@-]+:(?!//|\d+(?:$|[,/:]))(?<bare>\S+)$`);
 
 /** A variable, a template, a placeholder or a path. */
-const reference =
-  /^(?:\$\{.*\}|\$\(.*\)|\$(?:[A-Z_]+\d?|[a-z_]+)|\{\{.*\}\}|\{\w+\.\w+\}|<[\w -]+>|[.~]{0,2}\/[a-z/][a-z\d_./-]*)$/;
+const reference = /^(?:\$\{.*\}|\$\(.*\)|\$[A-Z_]+\d?|\{\{.*\}\}|\{\w+\.\w+\}|<[\w -]+>|(?:[.~]{1,2}|\/[a-z]+)\/[a-z\d_./-]*)$/;
 /** Without quotes, a value ends at the first space. So this is the beginning of an expression, the next option, or a call. */
-const expression = /^(?:\$[{(]|\{\{|`|--|[\w.]+[([]$)/;
+const expression = /^(?:\$[{(]|\$[a-z_]+$|\{\{|`|--|[\w.]+[([]$)/;
 const mode = /^(?:true|false|none|null|enabled|disabled|required|trust|scram-sha-256)$/i;
 
 /** Whether the value of a setting can be a password itself. Fewer characters would match any text. */
@@ -57,11 +56,17 @@ function mayBePassword(text: string): boolean {
   return text.length >= 4 && !reference.test(text) && !mode.test(text);
 }
 
-/** Whether this setting holds a credential as its whole value. The name `key` alone more often belongs to a map, so its value must look generated. */
+const looksGenerated = (text: string): boolean =>
+  text.length >= 8 && /\d[A-Za-z]|[a-z]\d\d|[a-z][A-Z].*[a-z][A-Z]|[A-Z]{2}[a-z\d]|\d{8}/.test(text);
+
+/** Whether this setting holds a credential as its whole value. */
 export function isCredential(name: string, text: string): boolean {
-  if (!namesCredential(name) || !mayBePassword(text)) return false;
+  const kind = kindOfName(name);
+  if (kind === undefined || !mayBePassword(text)) return false;
   if (/^\w+:\/\//.test(text)) return /hook/i.test(name);
-  return !/(?:^|\.)keys?$/.test(name) || (text.length >= 12 && /[a-z][A-Z\d].*[a-z\d]|\d[a-z]/.test(text));
+  if (kind === "credential" || looksGenerated(text)) return true;
+  // The name `key` alone mostly belongs to a map.
+  return kind === "key" && text.length >= 12 && !/(?:^|\.)keys?$/.test(name);
 }
 
 function linesOf(text: string): string[] {

@@ -1,7 +1,7 @@
 /** Applies a mask to values and bytes, before anything formats them. */
 
 import { isUtf8 } from "node:buffer";
-import { decompressedForms } from "./secret-bytes.ts";
+import { decompressedForms, isCount } from "./secret-bytes.ts";
 import type { Mask } from "./secrets.ts";
 
 /** Compressed data that holds a secret is at least this long. */
@@ -36,7 +36,7 @@ function bytesOf(value: object): Buffer | undefined {
   if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   if (value instanceof ArrayBuffer) return Buffer.from(value);
   const items: readonly unknown[] = Array.isArray(value) ? value : Object.hasOwn(value, 3) ? Object.values(value) : [];
-  return items.length >= 4 && items.every(isByte) ? Buffer.from(items as number[]) : undefined;
+  return items.length >= 4 && items.every(isByte) && !isCount(items as number[]) ? Buffer.from(items as number[]) : undefined;
 }
 
 export interface DataMaskOptions {

@@ -45,6 +45,12 @@ export function decompressedForms(bytes: Uint8Array): string[] {
   return decompressors.flatMap((decompress) => orElse(() => decompress(bytes).toString("latin1"), "") || []);
 }
 
+/** Whether the numbers are equal, or count up or down. Many lists do, and 49, 50, 51, 52 only happens to spell "1234". */
+export function isCount(numbers: ArrayLike<number>): boolean {
+  const step = numbers[1]! - numbers[0]!;
+  return Math.abs(step) <= 1 && Array.from(numbers).every((number, i) => number === numbers[0]! + i * step);
+}
+
 export class ByteLists {
   /** The name of a secret, by each four bytes in a row that it has. */
   private readonly names = new Map<string, string>();
@@ -53,8 +59,7 @@ export class ByteLists {
     const bytes = Buffer.from(secret).toString("latin1");
     for (let at = 0; at + windowLength <= bytes.length; at++) {
       const window = bytes.slice(at, at + windowLength);
-      // A list of equal numbers, such as 48 or 50, has other causes.
-      if (new Set(window).size > 1 && !this.names.has(window)) this.names.set(window, name);
+      if (!this.names.has(window)) this.names.set(window, name);
     }
   }
 
@@ -72,9 +77,11 @@ export class ByteLists {
     for (let i = 0; i < numbers.length; i++) {
       const name = nameAt(i);
       if (name === undefined) continue;
-      masked += `${list.slice(copiedUpTo, numbers[i]!.index)}$${name}`;
+      const first = i;
       while (nameAt(i + 1) !== undefined) i++;
       i += windowLength - 1;
+      if (isCount(Buffer.from(bytes.slice(first, i + 1), "latin1"))) continue;
+      masked += `${list.slice(copiedUpTo, numbers[first]!.index)}$${name}`;
       copiedUpTo = numbers[i]!.index + numbers[i]![0].length;
     }
     return masked + list.slice(copiedUpTo);

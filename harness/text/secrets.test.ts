@@ -164,3 +164,15 @@ it("masks a token that a service has issued", () => {
   expect(mask('{"authorization":"Bearer 17|Lw9vRt4pQ"}')).toBe('{"authorization":"Bearer ***"}');
   expect(mask("bad token eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOjF9.c2ln-_x, sorry")).toBe("bad token ***, sorry");
 });
+
+it("ends for a value that resembles its own name", () => {
+  const { mask } = new Secrets([{ JWT_ACCESS_SECRET: "ACCESS_SECRET", SESSION_SECRET: "SESSION_SECRET_DEV" }]);
+  const masked = mask("JWT_ACCESS_SECRET=ACCESS_SECRET and SESSION_SECRET_DEV");
+  expect(masked).toBe("JWT_ACCESS_SECRET=$JWT_ACCESS_SECRET and $SESSION_SECRET");
+  expect(mask(masked)).toBe(masked);
+});
+
+it("keeps a list of numbers that only counts", () => {
+  const list = "[47, 48, 49, 50, 51, 52, 53]";
+  expect(new Secrets([{ API_KEY: "test-key-1234" }]).mask(list)).toBe(list);
+});

@@ -12,7 +12,7 @@
  */
 
 import escapeStringRegexp from "escape-string-regexp";
-import { namesCredential } from "./credential-names.ts";
+import { kindOfName } from "./credential-names.ts";
 import type { Variables } from "./credentials.ts";
 import { hasOnlyCommonWords, isCommonWord, isPartOfName, isShort } from "./ordinary-values.ts";
 import { ByteLists } from "./secret-bytes.ts";
@@ -98,7 +98,8 @@ export class Secrets {
   private add(name: string, id: string, { text: secret, isCredential }: SecretPart, names: readonly string[]): void {
     const encoded = Object.entries(encodings).map(([suffix, encode]) => [`${id}${suffix}`, encode(secret)] as const);
     for (const [fullId, text] of encoded) this.texts.set(fullId, text);
-    const isWord = isCommonWord(secret) || isPartOfName(secret, names);
+    const isPlaceholder = name.includes(secret);
+    const isWord = isCommonWord(secret) || isPlaceholder || isPartOfName(secret, names);
     const known = this.spellings.get(secret);
     if (secret.length > longestWhole || (!isCredential && (isWord || hasOnlyCommonWords(secret)))) return;
     if (isWord || isShort(secret)) {
@@ -163,8 +164,12 @@ export class Secrets {
   }
 }
 
-/** Up to two words before a value: "AUTH app ", "password=". In RESP, a length is between them. */
-const wordsBefore = /([\w-]*[a-z][\w-]*)(?:[^a-z]{1,16}([a-z][\w-]*))?[^a-z]{0,16}$/i;
+/** The last two words of a text, as in "AUTH app " and "password=". In RESP, a length is between them. */
+function lastWordsOf(text: string): string[] {
+  const words = [...text.matchAll(/[\w-]+/g)].filter(([word]) => /[a-z]/i.test(word)).slice(-2);
+  const isNear = (i: number): boolean => (words[i + 1]?.index ?? text.length) - words[i]!.index - words[i]![0].length <= 16;
+  return words.flatMap(([word], i) => (isNear(i) && isNear(words.length - 1) ? word : []));
+}
 
 /**
  * Whether the value at this place is the password of a URL, or follows the name of a credential. A value that is only short also counts if it
@@ -179,10 +184,9 @@ function isUsedAsCredential(text: string, at: number, length: number, ordinary: 
   if (ordinary === "short" && (text.length === length || (/["'\0]$/.test(before) && /^\\*["'\0]/.test(after)))) return true;
   // These are also ordinary words of a report.
   const plain = before.replace(/\b(?:keys?|tokens?|sessions?|signatures?|pass(?:e[ds]|ing)?) /g, "- ");
-  const [, first = "", second] = wordsBefore.exec(plain) ?? [];
   // A word is more often the next one of a sentence, as in "password of postgres".
-  const names = ordinary === "word" ? [second ?? first] : [first, second ?? ""];
-  return names.some((name) => !/^keys?$/.test(name) && namesCredential(name));
+  const names = lastWordsOf(plain).slice(ordinary === "word" ? -1 : -2);
+  return names.some((name) => kindOfName(name) === "credential");
 }
 
 /** Restores names that reports show anyway, such as those of pods, if a secret is only a part of them. The secret alone stays masked. */
@@ -207,7 +211,10 @@ function withoutParts(text: string, secret: string, name: string): string {
     if (result.startsWith("...", at + length - 1)) length--;
     const rest = result.slice(at + length);
     const isCut = /^(?:…|~|\.\.\.)/.test(rest) || (length >= shortestPart && (rest === "" || length > secret.length * 0.75));
-    if (isCut) result = result.slice(0, at) + name + rest;
+    // The name of a secret may begin as its value does.
+    if (!isCut || (result[at - 1] === "$" && !secret.startsWith("$"))) continue;
+    result = result.slice(0, at) + name + rest;
+    at += name.length - 1;
   }
   if (secret.length <= shortestPart) return result;
   const end = result.indexOf(secret.slice(-shortestPart)) + shortestPart;

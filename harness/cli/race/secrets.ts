@@ -6,6 +6,7 @@
 import { readProjectEnvFiles } from "../../hosts/common/env-files.ts";
 import { environmentSecrets, rememberSecrets } from "../../project/output-mask.ts";
 import { maskingOf, withoutSecrets } from "../../run/secrets.ts";
+import { variableNameFor } from "../../text/credential-names.ts";
 import { credentialsAmong, credentialsInData, type Variables } from "../../text/credentials.ts";
 import { mapTexts } from "../../text/masked-values.ts";
 import { type Mask, Secrets } from "../../text/secrets.ts";
@@ -14,6 +15,9 @@ import { UsageError } from "../usage.ts";
 import type { Invocation } from "./flags.ts";
 
 const assignmentOf = (text: string): [name: string, value: string] => text.split(/=(.*)/s, 2) as [string, string];
+
+/** The variable from which `replay` takes a credential that was typed. */
+const typedName = (name: string): string => `SEEDQUAKE_${variableNameFor(name)}`;
 
 /** The credentials that another command can find again by their names. */
 const credentialsAround = (envFiles: readonly Variables[]): Variables[] => [
@@ -41,15 +45,17 @@ export class RaceSecrets {
     const envFiles = readProjectEnvFiles(process.cwd());
     const typed = credentialsInData([Object.fromEntries(env.map(assignmentOf)), command, setup, start]);
     this.variables = [...environmentSecrets(), ...envFiles, ...typed];
-    this.credentials = new Secrets([...credentialsAround(envFiles), ...typed]);
+    // A typed value may replace a variable of the same name, as a test key replaces the real one. So its reference has a name of its own.
+    const renamed = typed.flatMap((one) => Object.entries(one)).map(([name, value]) => ({ [typedName(name)]: value }));
+    this.credentials = new Secrets([...credentialsAround(envFiles), ...renamed]);
     const all = new Secrets(this.variables, { names: [process.cwd()] });
     this.mask = all.mask;
     rememberSecrets(all);
     const { refer } = this.credentials;
-    // A variable is taken from the environment as a whole, under its own name.
+    // A variable is taken from the environment as a whole.
     const storedEnv = env.map((text) => {
       const [name, value] = assignmentOf(text);
-      return refer(value) === value ? text : `${name}={{secret:${name}}}`;
+      return refer(value) === value ? text : `${name}={{secret:${process.env[name] === value ? name : typedName(name)}}}`;
     });
     this.stored = { ...invocation, ...mapTexts({ command, setup, start }, refer), env: storedEnv };
   }

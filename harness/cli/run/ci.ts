@@ -3,6 +3,7 @@
 import { appendFileSync } from "node:fs";
 import { relative } from "node:path";
 import type { Suite } from "../../campaign/campaign.ts";
+import { maskOutput } from "../../project/output-mask.ts";
 import { markdown, type Setting } from "../../report/index.ts";
 import { complain } from "../terminal.ts";
 
@@ -21,7 +22,7 @@ export function summarize(env: Environment, suite: Suite, setting: Setting): voi
   const file = env["GITHUB_STEP_SUMMARY"];
   if (file === undefined || file === "") return;
   try {
-    appendFileSync(file, markdown(suite, setting));
+    appendFileSync(file, maskOutput(markdown(suite, setting)));
   } catch (error) {
     complain(`the job has no summary, because $GITHUB_STEP_SUMMARY (${file}) cannot be written: ${(error as Error).message}`);
   }

@@ -6,6 +6,9 @@ import { evidenceOf } from "../../run/evidence.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import { strategyOf } from "../../run/seeds.ts";
 import { withoutStrips } from "../../run/servers/strips.ts";
+import { credentialsInData } from "../../text/credentials.ts";
+import { DataMask } from "../../text/masked-values.ts";
+import { Secrets } from "../../text/secrets.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { messageOf } from "../missing.ts";
@@ -50,7 +53,7 @@ function scenarioFields(scenario: Scenario): object {
     testCommand: scenario.testCommand,
     protocol,
     mutant,
-    options,
+    options: new DataMask(new Secrets(credentialsInData(options)).mask, { masksNumbers: true }).value(options) as typeof options,
     servers,
     clients,
     workload: workload.name,

@@ -1,6 +1,6 @@
 /** No output has a secret that a protocol reads from the environment, or that a Maelstrom node gets from its scenario. */
 
-import { it } from "vitest";
+import { expect, it } from "vitest";
 import { project } from "../../../hosts/live/testing/project.ts";
 import { expectNoLeaks, forms, secretsFor } from "./leaky-project.ts";
 
@@ -58,8 +58,13 @@ it("a Maelstrom node with variables and arguments", async () => {
       },
     }));`,
   );
-  const settings = { env: { DB_PASSWORD: secrets.DB_PASSWORD }, args: ["--api-token", secrets.API_TOKEN] };
+  const settings = {
+    env: { DB_PASSWORD: secrets.DB_PASSWORD, MAIL_PASSWORD: "marmalade" },
+    args: ["--api-token", secrets.API_TOKEN],
+  };
   const workload = { "unique-ids": { operations: 1, within: "1s" } };
   program.write("s.yaml", JSON.stringify({ program: "./node.js", ...settings, workload, runs: 1 }));
   await expectNoLeaks(program, secrets);
+  for (const file of ["summary.json", "s-1/failure.json", "s-1/counterexample.yaml"])
+    expect(program.read(`reports/${file}`)).not.toContain("marmalade");
 });

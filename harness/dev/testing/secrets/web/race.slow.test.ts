@@ -48,8 +48,9 @@ it("tests that send and store their secrets", async () => {
     expect(output).toContain(shown);
 
   const replay = "replay scenarios/regressions/POST-calls.race.json";
-  expect(await seedquake(replay, 2)).toContain("set ADMIN_TOKEN in the environment");
-  await watchForLeaks(suite, secrets, { PARTNER_API_KEY, ADMIN_TOKEN })(replay, 1);
+  const other = watchForLeaks(suite, secrets, { PARTNER_API_KEY, ADMIN_TOKEN: "the-real-token" });
+  expect(await other(replay, 2)).toContain("set SEEDQUAKE_ADMIN_TOKEN in the environment");
+  await watchForLeaks(suite, secrets, { PARTNER_API_KEY, SEEDQUAKE_ADMIN_TOKEN: ADMIN_TOKEN })(replay, 1);
 });
 
 it("a command that init copies into an app file", async () => {
