@@ -59,6 +59,8 @@ it("takes no option for a credential", () => {
 });
 
 it("finds only quoted credentials in code", () => {
+  expect(credentialsInCode('args: ["--api-key=pear-tree"], "token": user.token')).toEqual([{ API_KEY: "pear-tree" }]);
+  expect(credentialsInCode('headers: { authorization: "Bearer fig-tree" }').flatMap(Object.values)).toContain("fig-tree");
   expect(credentialsInCode('const password = user.password;\nconst env = { API_KEY: "plum-tree", port: 1 };')).toEqual([
     { API_KEY: "plum-tree" },
   ]);

@@ -25,7 +25,7 @@ const places: readonly RegExp[] = [
   String.raw`\b(?:redis|valkey)-cli\s.{0,200}?(?<=\s)-a\s+${value}`,
   String.raw`\b(?:mysql|mariadb)[\w-]*\s.{0,200}?(?<=\s)-p${value}`,
   // A header.
-  String.raw`\bauthorization["']?:\s*["']?(?:bearer|basic|token)\s+(?<bare>[^\s"']+)`,
+  String.raw`\bauthorization["']?:\s*["'\x60]?(?:bearer|basic|token)\s+(?<bare>[^\s"'\x60]+)`,
   // A URL.
   String.raw`://[^\s:/@]*:(?<bare>[^\s@/]+)@`,
   // A long user without a password is a key, as in the DSN of Sentry.
@@ -81,9 +81,12 @@ type Found = readonly [name: string, value: string];
 
 function foundAt(patterns: readonly RegExp[], line: string, needsQuotes = false): Found[] {
   const matches = patterns.flatMap((one) => [...line.matchAll(one)]);
-  return matches.flatMap(({ groups }): Found[] => {
+  return matches.flatMap(({ groups, index }): Found[] => {
     const { name: setting, double, single, bare } = groups!;
-    if (bare !== undefined && (expression.test(bare) || (needsQuotes && setting !== undefined))) return [];
+    // In code, only a text such as "--api-key=..." has a value without quotes of its own.
+    const isInText = /["'`]/.test(line[index - 1] ?? "") && line[index + (setting?.length ?? 0)] === "=";
+    const isExpression = needsQuotes && setting !== undefined && !isInText;
+    if (bare !== undefined && (expression.test(bare) || isExpression)) return [];
     const text = (double?.replace(/\\(["\\])/g, "$1") ?? single ?? bare)!;
     return isCredential(setting ?? "PASSWORD", text) ? [[variableNameFor(setting ?? "PASSWORD"), text]] : [];
   });

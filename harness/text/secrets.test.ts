@@ -162,6 +162,9 @@ it("masks a token that a service has issued", () => {
   const { mask } = new Secrets([{ TOKEN: "Zq7mKx2Lw9" }]);
   expect(mask("Authorization: Bearer Zq7mKx2Lw9")).toBe("Authorization: Bearer $TOKEN");
   expect(mask('{"authorization":"Bearer 17|Lw9vRt4pQ"}')).toBe('{"authorization":"Bearer ***"}');
+  expect(mask("{'authorization': 'Bearer 17|Lw9vRt4pQ'} { apiKey: 'k3x9q7w2z8v4', secret: 'not-generated' }")).toBe(
+    "{'authorization': 'Bearer ***'} { apiKey: '***', secret: 'not-generated' }",
+  );
   expect(mask("bad token eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOjF9.c2ln-_x, sorry")).toBe("bad token ***, sorry");
 });
 

@@ -36,7 +36,19 @@ const shortestBeforeEllipsis = 6;
 const longestEscaped = 500;
 
 /** A service may sign a token with its real key during a run. This matches one in its header, and a JSON Web Token anywhere. */
-const issuedToken = /(?<=[Aa]uthorization"?: ?"?(?:Bearer (?=[\w.~+/=|-]{8})|Basic ))[\w.~+/=|-]+|\beyJ[\w-]{8,}\.eyJ[\w.-]*/g;
+const issuedToken =
+  /(?<=[Aa]uthorization["']?: ?["']?(?:Bearer (?=[\w.~+/=|-]{8})|Basic ))[\w.~+/=|-]+|\beyJ[\w-]{8,}\.eyJ[\w.-]*/g;
+/** A program may print a setting from a file that seedquake does not know, such as `apiKey: 'k3x9q7w2z8'`. */
+const printedSetting = /((?:password|secret|(?:api|access|private|secret)[_-]?key)\\?["']?(?:: ?|=)\\?["']?)([\w.~+/=-]{12,})/gi;
+
+/** Hides the tokens and keys that can be recognized without knowing them. */
+export function withoutTokens(text: string): string {
+  return text
+    .replace(issuedToken, "***")
+    .replace(printedSetting, (whole, name: string, value: string) =>
+      /\d/.test(value) && /[a-z]/i.test(value) ? `${name}***` : whole,
+    );
+}
 
 const reference = /\{\{secret:([^{}]+)\}\}/g;
 
@@ -52,7 +64,7 @@ interface Spelling {
 export interface SecretsOptions {
   /** The names that reports show anyway, such as those of nodes and images. */
   readonly names?: readonly string[] | undefined;
-  /** Whether it also hides the tokens that a service may have signed with a secret. Default: true. */
+  /** Whether it also applies `withoutTokens`. Default: true. */
   readonly hidesTokens?: boolean;
 }
 
@@ -122,7 +134,7 @@ export class Secrets {
   readonly mask: Mask = (text) => {
     if (this.isEmpty) return text;
     const masked = this.byteLists.mask(this.maskFormatted(text));
-    return this.hidesTokens ? masked.replace(issuedToken, "***") : masked;
+    return this.hidesTokens ? withoutTokens(masked) : masked;
   };
 
   /** Like `mask`, but it leaves lists of numbers as they are, since those may be part of a file's syntax. */

@@ -9,7 +9,7 @@ import { maskingOf, withoutSecrets } from "../../run/secrets.ts";
 import { variableNameFor } from "../../text/credential-names.ts";
 import { credentialsAmong, credentialsInData, type Variables } from "../../text/credentials.ts";
 import { mapTexts } from "../../text/masked-values.ts";
-import { type Mask, Secrets } from "../../text/secrets.ts";
+import { type Mask, Secrets, withoutTokens } from "../../text/secrets.ts";
 import type { SavedRace, SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 import { UsageError } from "../usage.ts";
 import type { Invocation } from "./flags.ts";
@@ -49,7 +49,7 @@ export class RaceSecrets {
     const renamed = typed.flatMap((one) => Object.entries(one)).map(([name, value]) => ({ [typedName(name)]: value }));
     this.credentials = new Secrets([...credentialsAround(envFiles), ...renamed]);
     const all = new Secrets(this.variables, { names: [process.cwd()] });
-    this.mask = all.mask;
+    this.mask = all.isEmpty ? withoutTokens : all.mask;
     rememberSecrets(all);
     const { refer } = this.credentials;
     // A variable is taken from the environment as a whole.

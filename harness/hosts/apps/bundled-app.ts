@@ -8,7 +8,7 @@ import type { ResultCache } from "../../worlds/servers/world.ts";
 import { type PlainTarget, targetVariable } from "../clients/attach.ts";
 import type { App } from "../common/define.ts";
 import { readEnvFile } from "../common/env-files.ts";
-import { RunMask } from "../common/run-secrets.ts";
+import { credentialsInAppFile, RunMask } from "../common/run-secrets.ts";
 import type { Platform } from "../containers/common/platform.ts";
 import { home, usualFolders } from "../machine/disk/folders.ts";
 import { decodeFiles, type Image, makeImage, type StartFiles } from "../machine/disk/image.ts";
@@ -40,6 +40,8 @@ export class BundledApp {
   readonly platform: Platform | undefined;
   /** The secrets that are known before any run: the variables of each .env file, and the credentials of its platform and of `connect`. */
   readonly secrets: readonly Variables[];
+  /** The same with the credentials in the app file. Those are in its bundle anyway, so they keep no result out of the cache. */
+  readonly maskedSecrets: readonly Variables[];
   /** The names that reports show anyway. */
   readonly publicNames: readonly string[];
   readonly runMask: RunMask;
@@ -76,7 +78,8 @@ export class BundledApp {
       ...keys,
     ];
     this.publicNames = [...roles.map(({ name }) => name), ...(this.platform?.publicNames ?? [])];
-    this.runMask = new RunMask(this.secrets, this.publicNames);
+    this.maskedSecrets = [...this.secrets, ...credentialsInAppFile(hosted.name)];
+    this.runMask = new RunMask(this.maskedSecrets, this.publicNames);
     this.machineOptions = {
       discovery: this.discovery,
       hosts,

@@ -73,7 +73,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     stateRoles: app.hosted.roles.flatMap((role) => ("nodeUse" in role ? role.name : [])),
     volatileRoles: app.hosted.volatileRoles,
     serviceRoles: Object.keys(roles.services),
-    secrets: app.secrets,
+    secrets: app.maskedSecrets,
     learnedSecrets,
     publicNames: app.publicNames,
     compareVersions: (old, _workload, context) => compareReleases(old, roles, context),

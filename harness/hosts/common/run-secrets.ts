@@ -3,8 +3,10 @@
  * service issues. Masked output enters the digest, so a run's mask has only what that run has learned, whatever ran before it in this thread.
  */
 
-import { credentialsInData, type Variables } from "../../text/credentials.ts";
+import { readFileSync } from "node:fs";
+import { credentialsInCode, credentialsInData, type Variables } from "../../text/credentials.ts";
 import { IssuedSecrets } from "../../text/issued-secrets.ts";
+import { orElse } from "../../text/or-else.ts";
 import { type Mask, Secrets } from "../../text/secrets.ts";
 
 /** What any run of this thread has learned. It only grows. */
@@ -39,6 +41,11 @@ export function withSecretsLearned<Settings>(settings: Settings): Settings {
 /** Learns the cookies and tokens in a request or a response. */
 export function learnFromHttp(message: string): void {
   ofRun.issued.learn(message);
+}
+
+/** The credentials that are written in an app file, as in a header of its `operate`. A compose file or a chart has its own reader. */
+export function credentialsInAppFile(path: string): Variables[] {
+  return /\.[cm]?[jt]sx?$/.test(path) ? credentialsInCode(orElse(() => readFileSync(path, "utf8"), "")) : [];
 }
 
 /** The mask of a system's runs. */

@@ -8,7 +8,7 @@ import { readEnvFile, readProjectEnvFiles } from "../common/env-files.ts";
 import { selectorOf } from "../common/facts.ts";
 import type { Clients } from "../common/maelstrom/client.ts";
 import { masked } from "../common/masked-recording.ts";
-import { beginRunSecrets, learnedSecrets, RunMask } from "../common/run-secrets.ts";
+import { beginRunSecrets, credentialsInAppFile, learnedSecrets, RunMask } from "../common/run-secrets.ts";
 import { scanProject } from "../nodejs/coverage/scan.ts";
 import { collectObservations, isObserving } from "../nodejs/diagnostics/observations.ts";
 import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
@@ -110,7 +110,7 @@ export function hostLive(app: LiveApp, folder: string): System {
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
   );
-  const secrets = [...app.envFiles.map((file) => readEnvFile(file)), ...readProjectEnvFiles(root)];
+  const secrets = [...app.envFiles.map((file) => readEnvFile(file)), ...readProjectEnvFiles(root), ...credentialsInAppFile(name)];
   const runMask = new RunMask(
     secrets,
     roles.map((role) => role.name),

@@ -138,7 +138,8 @@ function podRelease(app: BundledApp, ctx: MachineContext, release: PodRelease): 
   const longestStopUs = app.platform!.traits.get(ctx.id)?.longestStopUs ?? longestStopUsOf(release.spec);
   // An upgrade may have secrets that an installation of its version lacks.
   const { secrets } = release.platform.manifests;
-  const { mask } = secrets === app.platform!.secrets ? app.runMask : new RunMask([...app.secrets, ...secrets], app.publicNames);
+  const { mask } =
+    secrets === app.platform!.secrets ? app.runMask : new RunMask([...app.maskedSecrets, ...secrets], app.publicNames);
   return {
     image: emptyPodDisk,
     setup: undefined,
