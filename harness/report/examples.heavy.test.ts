@@ -15,6 +15,7 @@ import { prepare } from "../run/prepare.ts";
 import { runTraced } from "../run/simulate.ts";
 import { type Catalogue, loadScenario, writeExplicit } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
+import { checksumsName } from "./edited-folders.ts";
 import { noPage, noPaint, reportedRun, type Setting } from "./index.ts";
 import { writeReports, writeRun } from "./write.ts";
 
@@ -22,6 +23,9 @@ const catalogue: Catalogue = { protocols, workloads, faults };
 const kept = join(import.meta.dirname, "..", "..", "reports", "examples");
 const temporary = mkdtempSync(join(tmpdir(), "seedquake-examples-"));
 afterAll(() => rmSync(temporary, { recursive: true }));
+
+/** The checksums would change with the source line numbers in a story. */
+const isKept = (path: string): boolean => !path.endsWith(".html") && !path.endsWith(checksumsName);
 
 const valid = `
 description: three ABD servers, one of which crashes
@@ -72,7 +76,7 @@ function setting(campaigns: readonly Campaign[]): Setting {
 
 function files(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && !entry.name.endsWith(".html"))
+    .filter((entry) => entry.isFile() && isKept(entry.name))
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)))
     .sort();
 }
@@ -105,7 +109,7 @@ describe("the kept reports", () => {
     const home = join(kept, name);
     if (process.env["SEEDQUAKE_UPDATE"] !== undefined) {
       rmSync(home, { recursive: true, force: true });
-      cpSync(folder, home, { recursive: true, filter: (path) => !path.endsWith(".html") });
+      cpSync(folder, home, { recursive: true, filter: isKept });
     }
     expect(files(folder)).toEqual(files(home));
     for (const file of files(folder)) {
