@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c1 added 1 and was acknowledged, but c1's "read -> [1000001]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: before-sync-general
 app: "./store.app.ts"
 env: { STORE: one-file, BUG: before-sync }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1002
+ending: quiet-first
+watch: short
 heal: 1.934281s
 faults:
   - { name: tolerated-power-cut-all.3, power-cut: db, clients: reset, between: handlers, before: { step: "db: sync records after write records", by: db, nth: 1, from: 1.897766s }, for: 140us }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c2 added 46 and was acknowledged, but c1's "read -> [7,8,11,14,15,17,18,23,24,25,27,31,32,34,41,118,120,119]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: crash-in-repair-general
 app: "./store.app.ts"
 env: { STORE: rotation, BUG: crash-in-repair }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1008
+ending: requests-first
+watch: short
 heal: 4s
 faults:
   - { name: tolerated-kill-all.14, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.293172s }, for: 4.905ms }

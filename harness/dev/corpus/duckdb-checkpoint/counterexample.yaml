@@ -1,5 +1,7 @@
 # liveness is violated: c1 (asking: write 135000001), c2 (asking: write 135000002), c3 (asking: write 135000003) were not answered within 20s after everything had healed at 1.005s, except with errors; the last error was: error: IO Error: Could not read enough bytes from file "/data/db": attempted to read 262144 bytes from location 1060864
-format: 8
+format: 12
+edition: 15
+violated: liveness
 description: duckdb-checkpoint-aimed
 app: "./compacting.app.ts"
 env: { WORKLOAD: register }
@@ -13,6 +15,8 @@ settle: 20s
 check: [linearizable, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 1s
 faults:
   - { name: fate.1, bias: [db -> c1, db -> c2, db -> c3], toward: late, before: { send: data, by: db, nth: 105 }, for: 1us }

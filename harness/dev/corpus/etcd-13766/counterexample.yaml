@@ -1,8 +1,10 @@
 # agree change.what per revision is violated: c2 recorded "change" { revision: 10, what: "2 to 22" } at 3888 ms, and then c1 recorded "change" { revision: 10, what: "1 to 24" } at 4550 ms.
-format: 8
+format: 12
+edition: 15
+violated: agree change.what per revision
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./no-maintenance.app.ts"
-program-hash: "sha256:7f31b5b904ebfd84"
+program-hash: "sha256:31e9a024c830df3f"
 nodes: [etcd1, etcd2, etcd3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:
@@ -17,9 +19,11 @@ invariants:
   - { never: key-outlives-lease }
 expect: valid
 seed: 10
+ending: quiet-first
+watch: short
 heal: 5.88s
 faults:
-  - { name: delay-goroutine-1, delay-goroutine: etcd1, lines: ["mvcc/kvstore_txn.go:79"], inside: kill, extra: 300ms, at: 3.88s, for: 1s }
+  - { name: delay-goroutine-1, delay-thread: etcd1, lines: ["mvcc/kvstore_txn.go:79"], inside: kill, extra: 300ms, at: 3.88s, for: 1s }
 plan:
   - { id: o1, client: c1, at: 2.966752s, f: read, key: "y" }
   - { id: o2, client: c3, at: 3.005805s, f: read, key: x }

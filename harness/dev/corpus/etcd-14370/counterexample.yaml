@@ -1,8 +1,10 @@
 # only-grows seen.revision is violated: c1 recorded "seen" { revision: 8 } at 1223 ms, and then c1 recorded "seen" { revision: 7 } at 1844 ms.
-format: 8
+format: 12
+edition: 15
+violated: only-grows seen.revision
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./etcd.app.ts"
-program-hash: "sha256:232432e9e13e5a3f"
+program-hash: "sha256:55f2566b2357519e"
 nodes: [etcd]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:
@@ -17,6 +19,8 @@ invariants:
   - { never: key-outlives-lease }
 expect: valid
 seed: 5
+ending: requests-first
+watch: short
 heal: 1.37s
 faults:
   - { name: fate.1, bias: [etcd -> c1, etcd -> c2, etcd -> c3], toward: late, before: { send: end, by: etcd, nth: 3 }, for: 1us }

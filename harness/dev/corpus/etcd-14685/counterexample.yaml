@@ -1,8 +1,10 @@
 # agree change.what per revision is violated: c2 recorded "change" { revision: 122, what: "1 to 425" } at 6178 ms, and then c1 recorded "change" { revision: 122, what: "1 to 340" } at 6224 ms.
-format: 6
+format: 12
+edition: 15
+violated: agree change.what per revision
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./etcd.app.ts"
-program-hash: "sha256:f9ba96bbb97deaef"
+program-hash: "sha256:1ae534e49904744a"
 nodes: [etcd1, etcd2, etcd3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:
@@ -17,6 +19,8 @@ invariants:
   - { never: key-outlives-lease }
 expect: valid
 seed: 35
+ending: quiet-first
+watch: short
 heal: 7.88s
 faults:
   - { name: tolerated-kill.2, kill: etcd2, between: handlers, before: { step: rare, by: etcd2, nth: 1, from: 4.230247s }, for: 3.198ms }

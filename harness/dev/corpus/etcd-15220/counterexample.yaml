@@ -1,8 +1,10 @@
 # watches is violated: early-progress: The watch c3's "watch #25 with progress from revision 180 -> ok" was told in c3's "poll #25 -> progress 190, 180, 181, ..., 190, 191, 192" that it had all up to revision 190, but lacked revision 180, k3 = 489, which c1's "put k3 = 489 -> revision 180" shows.
-format: 8
+format: 12
+edition: 15
+violated: watches
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./small-segments.app.ts"
-program-hash: "sha256:fc99058a3612ce8d"
+program-hash: "sha256:6abe1df6299e2e14"
 nodes: [etcd1, etcd2, etcd3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:
@@ -17,6 +19,8 @@ invariants:
   - { never: key-outlives-lease }
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 51.972764s
 faults:
   - { name: tolerated-isolation.1, partition: [etcd3 -> etcd1, etcd3 -> etcd2, etcd1 -> etcd3, etcd2 -> etcd3], at: 3.780011s, for: 2.750021s }

@@ -1,8 +1,10 @@
 # only-grows seen.revision is violated: c1 recorded "seen" { revision: 3 } at 2015 ms, and then c1 recorded "seen" { revision: 1 } at 4003 ms.
-format: 8
+format: 12
+edition: 15
+violated: only-grows seen.revision
 description: etcd-17780-aimed
 app: "./etcd.app.ts"
-program-hash: "sha256:019b3e4fa756885f"
+program-hash: "sha256:897f0418d2e90dd6"
 nodes: [etcd]
 clients: { names: [c1], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:
@@ -15,6 +17,8 @@ invariants:
   - { only-grows: seen.revision }
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 5s
 faults:
   - { name: kill-1, kill: etcd, between: handlers, when: { reply: ok, nth: 1, from: 2s, delay: 5ms }, for: 100ms }

@@ -1,8 +1,10 @@
 # watches is violated: gap: The watch c3's "watch #8 from revision 94 -> ok" got revision 95 in c3's "poll #8 -> 95, 96, 97, ..., 103, 104, 105", but never revision 94, the deletion of k2, which c3's "delete k2 -> revision 94" shows.
-format: 8
+format: 12
+edition: 15
+violated: watches
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./small-segments.app.ts"
-program-hash: "sha256:fc99058a3612ce8d"
+program-hash: "sha256:6abe1df6299e2e14"
 nodes: [etcd1, etcd2, etcd3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:
@@ -17,9 +19,11 @@ invariants:
   - { never: key-outlives-lease }
 expect: valid
 seed: 10
+ending: quiet-first
+watch: short
 heal: 7.88s
 faults:
-  - { name: tolerated-delay-all.1, delay-goroutine: [etcd1, etcd2, etcd3], count: 2, pick: 594554, extra: 4ms, at: 2.88s, for: 5s }
+  - { name: tolerated-delay-all.1, delay-thread: [etcd1, etcd2, etcd3], count: 2, pick: 594554, extra: 4ms, at: 2.88s, for: 5s }
 plan:
   - { id: o3, client: c2, at: 2.88s, f: put, key: k2, value: 3 }
   - { id: m1, client: c2, at: 2.88s, f: defragment, maintenance: true }

@@ -1,8 +1,10 @@
 # watches is violated: gap: The watch c1's "watch #1 from revision 4 -> ok" got revision 5 in c1's "poll #1 -> 5", but never revision 4, the deletion of k1, which c1's "delete k1 -> revision 4" shows.
-format: 8
+format: 12
+edition: 15
+violated: watches
 description: etcd-19179-aimed
 app: "./etcd.app.ts"
-program-hash: "sha256:70ba6731229715c2"
+program-hash: "sha256:0aa0533df126c6e8"
 nodes: [etcd]
 clients: { names: [c1], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:
@@ -13,6 +15,8 @@ settle: 20s
 check: [watches, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 5s
 faults:
   - { name: kill-1, kill: etcd, between: handlers, when: { reply: ok, nth: 1, from: 2s, delay: 2ms }, for: 100ms }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c1 added 15 and was acknowledged, but c2's "read -> [1,2,6]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: fjall-308-aimed
 app: "./engine.app.ts"
 nodes: [db]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 32
+ending: quiet-first
+watch: short
 heal: 1.07s
 faults:
   - { name: full-disk-1, full-disk: db, at: 274.041ms, for: 150ms }

@@ -1,5 +1,7 @@
-# starts is violated: db3 cannot be restarted: it exited 11 times in a row, last with code 1: Aborting
-format: 6
+# starts is violated: db3 cannot be restarted: it exited 10 times in a row, last with code 1: Aborting
+format: 12
+edition: 15
+violated: starts
 description: a Galera node starts again after a power cut
 app: "./galera.app.ts"
 nodes: [db1, db2, db3]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: short
 heal: 17.04s
 faults:
   - { name: power-cut-1, power-cut: db3, between: any, at: 16.54s, for: 100ms }

@@ -1,8 +1,10 @@
-# starts is violated: store cannot be restarted: it crashed on startup 3 times in a row with 2026/01/12 13:46:43 leveldb: manifest corrupted (field 'comparer'): missing [file=MANIFEST-000006]
-format: 6
+# starts is violated: store cannot be restarted: it exited 11 times in a row, last with code 1: 2026/01/12 13:48:22 leveldb: manifest corrupted (field 'comparer'): missing [file=MANIFEST-000006]
+format: 12
+edition: 15
+violated: starts
 description: A store on goleveldb opens again after a power cut
 app: "./store.app.ts"
-program-hash: "sha256:b10e6a97c5dc104c"
+program-hash: "sha256:323fa268b4210cbb"
 nodes: [store]
 clients: { names: [c1, c2, c3], target: any, try: 2s, timeout: 2s, retry: false }
 workload:
@@ -13,6 +15,8 @@ settle: 20s
 check: [linearizable, invariants]
 expect: valid
 seed: 2
+ending: quiet-first
+watch: short
 heal: 2s
 faults:
   - { name: fate.1, bias: [store -> c1, store -> c2, store -> c3], toward: late, before: { send: "200", by: store, nth: 4 }, for: 1us }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c2 added 4 and was acknowledged, but c2's "read -> [25]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: h2-2049-general
 app: "./h2.app.ts"
 nodes: [db]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 7
+ending: quiet-first
+watch: short
 heal: 4s
 faults:
   - { name: tolerated-kill-all.11, kill: db, between: handlers, before: { step: rare, by: db, nth: 1, from: 1.021889s }, for: 5.778ms }

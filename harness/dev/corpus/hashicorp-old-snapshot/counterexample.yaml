@@ -1,5 +1,7 @@
 # liveness is violated: c1 (asking n0: read x), c2 (asking n1: read x), c3 (asking n2: read x), c4 (asking n0: read x), c5 (asking n1: read x), c6 (asking n2: read x) were not answered within 10s after everything had healed at 12.765939s
-format: 7
+format: 12
+edition: 15
+violated: liveness
 description: "hashicorp/raft behind lin-kv stays linearizable under all tolerated faults, and typical misuses of it do not"
 program: "./hashicorp"
 program-hash: "sha256:ddc91be2fa50608b"
@@ -14,6 +16,7 @@ settle: 10s
 check: [linearizable]
 expect: valid
 seed: 549
+ending: quiet-first
 heal: 12.765939s
 faults:
   - { name: tolerated-late-messages.1, hold: [n2 -> n0, n2 -> n1, n2 -> n3, n0 -> n2, n1 -> n2, n3 -> n2], at: 1.181254s, for: 1.169953s }

@@ -1,5 +1,7 @@
-# records-kept is violated: lost: c1 added 18 and was acknowledged, but c3's "read -> [2,5,7,12,13,16]" lacks it (the operations went to raft1, raft3).
-format: 6
+# records-kept is violated: lost: c1 added 18 and was acknowledged, but c2's "read -> [2,5,7,12,13,16]" lacks it (the clients were connected to raft1, raft3).
+format: 12
+edition: 15
+violated: records-kept
 description: jgroups-raft keeps its records when the leader is cut off
 app: "./records.app.ts"
 env: { READS: get }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 3
+ending: requests-first
+watch: short
 heal: 8.59s
 faults:
   - { name: fate.1, bias: [raft3 -> raft1, raft3 -> raft2, raft3 -> c1, raft3 -> c2, raft3 -> c3], toward: late, before: { send: accept, by: raft3, nth: 2 }, for: 1us }

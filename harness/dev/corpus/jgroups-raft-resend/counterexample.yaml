@@ -1,5 +1,7 @@
-# liveness is violated: c1 (asking: append 25000001), c2 (asking: append 26000002), c3 (asking: append 26000003) were not answered within 20s after everything had healed at 12.6s
-format: 6
+# liveness is violated: c1 (asking: append 27000001), c2 (asking: append 30000002), c3 (asking: append 29000003) were not answered within 20s after everything had healed at 12.6s, except with errors; the last error was: error java.util.concurrent.TimeoutException
+format: 12
+edition: 15
+violated: liveness
 description: jgroups-raft recovers from one partition after another
 app: "./records.app.ts"
 nodes: [raft1, raft2, raft3]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: short
 heal: 12.6s
 faults:
   - { name: partition-1, partition: [[raft1], [raft2, raft3, c1, c2, c3]], at: 2.7s, for: 4s }

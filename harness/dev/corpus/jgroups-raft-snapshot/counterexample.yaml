@@ -1,5 +1,7 @@
 # starts is violated: raft2 does not serve again: 2m after the faults have ended, it still does not listen on port 7000, as it does without faults; its process listens on 7800, and last printed:   at Records.main(Records.java:72)
-format: 8
+format: 12
+edition: 15
+violated: starts
 description: jgroups-raft starts again after a kill
 app: "./records.app.ts"
 env: { MAX_LOG_SIZE: "40" }
@@ -14,6 +16,8 @@ check: [records-kept, invariants]
 expect: valid
 seed: 1
 boot-seed: 2
+ending: requests-first
+watch: long
 heal: 3.6s
 faults:
   - { name: kill-1, kill: raft2, between: handlers, before: { step: "raft: write state_snapshot.raft after create state_snapshot.raft", nth: 1 }, for: 100ms }

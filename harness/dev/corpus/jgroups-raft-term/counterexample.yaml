@@ -1,5 +1,7 @@
-# liveness is violated: c1 (asking: append 61000001), c2 (asking: append 60000002), c3 (asking: append 59000003) were not answered within 20s after everything had healed at 33.6s
-format: 6
+# liveness is violated: c1 (asking: append 61000001), c2 (asking: append 60000002), c3 (asking: append 59000003) were not answered within 20s after everything had healed at 33.6s, except with errors; the last error was: error java.util.concurrent.ExecutionException: java.lang.IllegalStateException: I'm not the leader (local_addr=raft2, leader=null)
+format: 12
+edition: 15
+violated: liveness
 description: jgroups-raft recovers from a pause of its leader and a partition
 app: "./records.app.ts"
 env: { SUSPECT_MS: "12000" }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: short
 heal: 33.6s
 faults:
   - { name: pause-1, pause: likely-leader, at: 3.6s, for: 30s }

@@ -1,5 +1,7 @@
-# starts is violated: raft2 does not serve again: 2m after the faults have ended, it still does not listen on port 7000; its process listens on 7800, and last printed:   at Records.main(Records.java:72)
-format: 6
+# starts is violated: raft2 does not serve again: 2m after the faults have ended, it still does not listen on port 7000, as it does without faults; its process listens on 7800, and last printed:   at Records.main(Records.java:72)
+format: 12
+edition: 15
+violated: starts
 description: jgroups-raft starts again after a power cut
 app: "./records.app.ts"
 nodes: [raft1, raft2, raft3]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: short
 heal: 3.6s
 faults:
   - { name: power-cut-1, power-cut: [raft1, raft2, raft3], between: handlers, at: 3.1s, for: 100ms }

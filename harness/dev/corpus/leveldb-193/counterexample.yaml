@@ -1,5 +1,7 @@
 # records-prefix is violated: hole: c1 added 20 and was acknowledged, but c2's "read -> [14,17,2,3,33,56,60,7]" lacks it, whereas 33, which c2's "append 33 -> ok" added later, survived the same restart.
-format: 6
+format: 12
+edition: 15
+violated: records-prefix
 description: leveldb-193-general
 app: "./compacting.app.ts"
 env: { NO_SYNC: "yes" }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-prefix]
 expect: valid
 seed: 15
+ending: requests-first
+watch: short
 heal: 4.02s
 faults:
   - { name: tolerated-slow-sync.1, slow-sync: db, extra: 196.527ms, before: { step: rare, by: db, nth: 1, from: 353.333ms }, for: 500ms }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c2 added 1 and was acknowledged, but c3's "read -> [1000003,12,13,15,16]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: leveldb-split-rename-general
 app: "./compacting.app.ts"
 env: { BUG: split-rename }
@@ -13,10 +15,12 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1002
+ending: quiet-first
+watch: short
 heal: 943.618ms
 faults:
-  - { name: tolerated-power-cut-in-thread-delay.2, delay-thread: db, inside: power-cut, lines: ["gthr-default.h:911"], extra: 9.52ms, at: 466.403ms, for: 638.461ms }
-  - { name: tolerated-power-cut-in-thread-delay.3, delay-thread: db, inside: power-cut, lines: [driver before fcntl], extra: 11.63ms, at: 900.844ms, for: 403.122ms }
+  - { name: tolerated-power-cut-in-thread-delay.2, delay-thread: db, lines: ["gthr-default.h:911"], inside: power-cut, extra: 9.52ms, at: 466.403ms, for: 638.461ms }
+  - { name: tolerated-power-cut-in-thread-delay.3, delay-thread: db, lines: [driver before fcntl], inside: power-cut, extra: 11.63ms, at: 900.844ms, for: 403.122ms }
 plan:
   - { id: o1, client: c2, at: 39.318ms, f: append, value: 1 }
   - { id: o2, client: c1, at: 89.469ms, f: append, value: 2 }

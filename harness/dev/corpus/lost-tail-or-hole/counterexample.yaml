@@ -1,5 +1,7 @@
 # records-prefix is violated: hole: c1's "append 1 -> ok" added 1 and was acknowledged, but c1's "read -> [5,6,2000001]" lacks it, whereas 5, which c1's "append 5 -> ok" added later, survived the same restart.
-format: 6
+format: 12
+edition: 15
+violated: records-prefix
 description: lost-tail-or-hole-aimed
 app: "./store.app.ts"
 env: { STORE: segments, BUG: lost-tail-or-hole }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-prefix]
 expect: valid
 seed: 961647968
+ending: requests-first
+watch: short
 heal: 804.073ms
 faults:
   - { name: power-cut-1, power-cut: db, between: any, at: 700ms, for: 1ms }

@@ -1,17 +1,21 @@
 # snapshot-isolation is violated: lost-update: c9's "txn read k3, append k3 261, read k4, read k1 -> k3 = [], k4 = [], k1 = [171, 291, 292, 82, 300]" and c5's "txn read k5, read k3, append k3 502 -> k5 = [], k3 = []" both read k3 = []; then c9's txn appended 261 to k3 and c5's txn appended 502 to k3, and both committed.
-format: 8
+format: 12
+edition: 15
+violated: snapshot-isolation
 description: "MariaDB's REPEATABLE READ is snapshot isolation"
 app: "./mariadb.app.ts"
 nodes: [db]
 clients: { names: [c1, c2, c3, c4, c5, c6, c7, c8, c9, c10], target: any, try: 2s, timeout: 2s, retry: false }
 workload:
-  list-append: { writes-per-key: 16, operations: 300, within: 2s, keys: 3, steps: 4 }
+  list-append: { operations: 300, within: 2s, keys: 3, steps: 4, writes-per-key: 16 }
 network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
 start: warm
 settle: 20s
 check: [snapshot-isolation]
 expect: valid
 seed: 2
+ending: quiet-first
+watch: long
 heal: 2.16s
 faults:
   - { name: tolerated-late-packets.1, slow-lane: db, share: 9.171%, extra: 24.731ms, at: 160ms }

@@ -1,5 +1,7 @@
 # starts is violated: search cannot be restarted: it exited 11 times in a row, last with code 1: Version file is corrupted and thus Meilisearch is unable to determine the version of the database.
-format: 6
+format: 12
+edition: 15
+violated: starts
 description: Meilisearch starts again after a power cut soon after its first start
 app: "./meilisearch.app.ts"
 nodes: [search]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: short
 heal: 1.18s
 faults:
   - { name: fate.1, bias: [search -> c1, search -> c2, search -> c3], toward: late, before: { send: "202", by: search, nth: 1 }, for: 1us }

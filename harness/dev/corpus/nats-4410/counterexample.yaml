@@ -1,8 +1,10 @@
-# liveness is violated: c1 (asking: append 139000001), c2 (asking: append 141000002), c3 (asking: append 141000003) were not answered within 1m after everything had healed at 46.83s
-format: 6
+# liveness is violated: c1 (asking: append 151000001), c2 (asking: append 153000002), c3 (asking: append 153000003) were not answered within 1m after everything had healed at 46.83s, except with errors; the last error was: error 0 of nats1: nats: no response from stream
+format: 12
+edition: 15
+violated: liveness
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:f6612fcb9fb93d8b"
+program-hash: "sha256:4386105a70e46175"
 env: { SYNC_INTERVAL: always }
 nodes: [nats1, nats2, nats3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
@@ -14,6 +16,8 @@ settle: 1m
 check: [records-kept, invariants]
 expect: valid
 seed: 8
+ending: quiet-first
+watch: short
 heal: 46.83s
 faults:
   - { name: tolerated-kill.1, kill: nats2, between: handlers, at: 9.881234s, for: 13.460666s }

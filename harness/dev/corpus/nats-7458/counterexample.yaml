@@ -1,8 +1,10 @@
 # liveness is violated: c1 (asking: append 79000001), c2 (asking: append 79000002), c3 (asking: append 79000003) were not answered within 1m after everything had healed at 47.909s, except with errors; the last error was: error 0 of nats1: context deadline exceeded
-format: 8
+format: 12
+edition: 15
+violated: liveness
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:071c60f5896faba4"
+program-hash: "sha256:75d4fd1fad57b7ee"
 env: { SYNC_INTERVAL: always }
 nodes: [nats1, nats2, nats3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
@@ -14,9 +16,11 @@ settle: 1m
 check: [records-kept, invariants]
 expect: valid
 seed: 8
+ending: quiet-first
+watch: short
 heal: 41.15s
 faults:
-  - { name: tolerated-delay.1, delay-goroutine: nats3, count: 2, pick: 358486, extra: 4ms, at: 1.15s, for: 40s }
+  - { name: tolerated-delay.1, delay-thread: nats3, count: 2, pick: 358486, extra: 4ms, at: 1.15s, for: 40s }
 plan:
   - { id: o1, client: c1, at: 1.15s, f: read }
   - { id: o2, client: c3, at: 1.15s, f: append, value: 2 }

@@ -1,8 +1,10 @@
 # records-kept is violated: lost: c2 added 10 and was acknowledged, but c2's "read -> [2,3,6,8,13,15,16,17,18,22,23,27,30,31]" lacks it.
-format: 8
+format: 12
+edition: 15
+violated: records-kept
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:071c60f5896faba4"
+program-hash: "sha256:75d4fd1fad57b7ee"
 supports: [damaged-files]
 env: { SYNC_INTERVAL: always }
 nodes: [nats1, nats2, nats3]
@@ -15,6 +17,8 @@ settle: 1m
 check: [records-kept, invariants]
 expect: valid
 seed: 4
+ending: quiet-first
+watch: short
 heal: 21.15s
 faults:
   - { name: terminate-1, terminate: nats1, grace: 10s, at: 9.15s, for: 500ms }

@@ -1,8 +1,10 @@
 # liveness is violated: c1 (asking: append 198000001), c2 (asking: append 198000002), c3 (asking: append 198000003) were not answered within 1m after everything had healed at 116.659242s, except with errors; the last error was: error 0 of nats2: nats: no response from stream
-format: 8
+format: 12
+edition: 15
+violated: liveness
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:071c60f5896faba4"
+program-hash: "sha256:75d4fd1fad57b7ee"
 supports: [damaged-files]
 env: { SYNC_INTERVAL: always }
 nodes: [nats1, nats2, nats3]
@@ -15,6 +17,8 @@ settle: 1m
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 111.15s
 faults:
   - { name: terminate-1, terminate: nats1, grace: 10s, at: 9.15s, for: 100ms }

@@ -1,8 +1,10 @@
 # records-kept is violated: lost: c1 added 177 and was acknowledged, but c2's "read -> [1,3,7,8,10,12,14,51,52,54,56,64,58,59,61,73,75,76,77,79,80,82,86,87,91,127,128,181,184,185,190,192,178,186,188]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:071c60f5896faba4"
+program-hash: "sha256:75d4fd1fad57b7ee"
 env: { SYNC_INTERVAL: "\"2m\"" }
 nodes: [nats1, nats2, nats3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
@@ -14,6 +16,8 @@ settle: 1m
 check: [records-kept, invariants]
 expect: valid
 seed: 38
+ending: quiet-first
+watch: short
 heal: 48.54s
 faults:
   - { name: tolerated-late-messages.1, hold: likely-leader, direction: out, clients: keep, at: 11.52535s, for: 6.594837s }

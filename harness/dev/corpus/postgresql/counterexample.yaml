@@ -1,5 +1,7 @@
 # serializable is violated: G2-item: c1's "txn append k2 20, read k1 -> k1 = []" comes before c2's "txn read k2, append k1 30 -> k2 = []", because c1's txn read k1 = [], without the 30 that c2's txn appended. c2's txn comes before c1's txn, because c2's txn read k2 = [], without the 20 that c1's txn appended.
-format: 8
+format: 12
+edition: 15
+violated: serializable
 description: postgresql-aimed
 app: "./postgresql.app.ts"
 nodes: [db]
@@ -12,6 +14,8 @@ settle: 20s
 check: [serializable]
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 4s
 faults:
   - { name: slow-link-1, slow-link: c1 -> db, extra: 200ms, at: 1.9s, for: 2s }

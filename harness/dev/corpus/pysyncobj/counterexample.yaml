@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c1 added 24 and was acknowledged, but c2's "read -> [3,4,5,15,16,19,20,17,46,48]" lacks it.
-format: 8
+format: 12
+edition: 15
+violated: records-kept
 description: PySyncObj keeps every acknowledged record
 app: "./pysyncobj.app.ts"
 nodes: [py1, py2, py3]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 7.92s
 faults:
   - { name: pause-1, pause: leader, at: 520ms, for: 800ms }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c4 added 1000004 and was acknowledged, but c4's "read -> [3,65,243,280,1000003,1000002]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: race-at-munmap-general
 app: "./store.app.ts"
 env: { STORE: checkpoints, BUG: race-at-munmap }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1001
+ending: quiet-first
+watch: short
 heal: 443.644ms
 faults:
   - { name: tolerated-thread-delay.1, delay-thread: db, lines: [checkpoints after accept, checkpoints after fcntl, checkpoints before getrandom, checkpoints after rt_sigaction, checkpoints before rt_sigprocmask, checkpoints after rt_sigprocmask, checkpoints after mmap, checkpoints before mprotect, checkpoints before pthread_mutex_lock, checkpoints after clone3, checkpoints before set_robust_list, checkpoints after clone, checkpoints before accept, checkpoints after set_robust_list, checkpoints after newfstatat, checkpoints before write, checkpoints before fdatasync, checkpoints before sendto, checkpoints after sendto], extra: 4ms, at: 0s, for: 1s }

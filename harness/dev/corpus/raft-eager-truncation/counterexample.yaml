@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c3 added 33 and was acknowledged, but c1's "read -> [2,12,13,16,25,26,28,29,30,31,4000001]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: raft-eager-truncation-aimed
 app: "./raft.app.ts"
 env: { BUG: raft-eager-truncation }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: short
 heal: 1.686085s
 faults:
   - { name: kill-1, kill: [n1, n2, n3], between: handlers, at: 1.4s, for: 1ms }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c1 added 54 and was acknowledged, but c4's "read -> [2,3,7,9,8,10,16,17,18,22,24,26,1000004]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: raft-forgotten-term-aimed
 app: "./raft.app.ts"
 env: { BUG: raft-forgotten-term }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 5
+ending: requests-first
+watch: short
 heal: 3.355942s
 faults:
   - { name: kill-1.1, kill: [n1, n2, n3], between: handlers, at: 1.122506s, for: 10ms }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c1 added 10 and was acknowledged, but c1's "read -> [9,5000001]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: raft-late-sync-aimed
 app: "./raft.app.ts"
 env: { BUG: raft-late-sync }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 5
+ending: requests-first
+watch: short
 heal: 1.15174s
 faults:
   - { name: power-cut-1.1, power-cut: [n1, n2, n3], between: handlers, at: 1.141311s, for: 10ms }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c2 added 24 and was acknowledged, but c1's "read -> []" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: raft-local-read-aimed
 app: "./raft.app.ts"
 env: { BUG: raft-local-read }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 22
+ending: quiet-first
+watch: short
 heal: 2.170011s
 faults:
   - { name: partition-1.1, partition: [[n2], [n1, n3]], at: 1.533752s, for: 900ms }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c13 added 52 and was acknowledged, but c2's "read -> [4,3,9,6,10,8,16,19,14,20,17,21,23,25,30,31,37,38,39,46,6000006,6000011,6000002,6000004,6000009,6000014,6000007,6000013,6000012,6000005,6000008,6000001,6000010]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: raft-longest-log-aimed
 app: "./raft.app.ts"
 env: { BUG: raft-longest-log }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 24
+ending: quiet-first
+watch: short
 heal: 1.306877s
 faults:
   - { name: partition-1, partition: [[n3], [n1, n2]], at: 600ms, for: 750ms }

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c1 added 24 and was acknowledged, but c1's "read -> [1000001]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: raft-replaced-entry-aimed
 app: "./raft.app.ts"
 env: { BUG: raft-replaced-entry }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 198206008
+ending: requests-first
+watch: short
 heal: 1.709165s
 faults:
   - { name: partition-1.1, partition: [[n3], [n2]], at: 1.039721s, for: 458.005ms }

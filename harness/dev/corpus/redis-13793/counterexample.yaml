@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c3 added 52 and was acknowledged, but c1's "read -> [4,12,13,14,20,7,21,8,15,16,26,17,27,29,40,44,39,46,50,41,48,60,67]" lacks it.
-format: 8
+format: 12
+edition: 15
+violated: records-kept
 description: redis-13793-general
 app: "./waitaof.app.ts"
 nodes: [redis1, redis2]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 35
+ending: quiet-first
+watch: short
 heal: 11.28s
 faults:
   - { name: tolerated-kill.1, kill: redis1, between: handlers, before: { step: rare, by: redis1, nth: 1, from: 3.265092s }, for: 4.676ms }

@@ -1,5 +1,7 @@
 # starts is violated: db cannot be restarted: it exited 10 times in a row, last with code 1: 14869:M 12 Jan 2026 13:48:18.869 # Bad file format reading the append only file: make a backup of your AOF file, then use ./redis-check-aof --fix <filename>
-format: 6
+format: 12
+edition: 15
+violated: starts
 description: redis-8347-aimed
 app: "./redis.app.ts"
 nodes: [db]
@@ -12,6 +14,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: short
 heal: 814.817ms
 faults:
   - { name: sync-error-1, sync-error: db, at: 100ms, for: 151ms }

@@ -1,5 +1,7 @@
 # contract is violated: redis1 died of SIGABRT in propagateNow: ==> server.c:3689 '!(isPausedActions(PAUSE_ACTION_REPLICA) && (!server.client_pause_in_transaction))' is not true (src/server.c:3689)
-format: 7
+format: 12
+edition: 15
+violated: contract
 description: Redis Cluster survives the import of a slot during a manual failover
 app: "./import.app.ts"
 nodes: [redis1, redis2, redis3, redis4]
@@ -13,6 +15,8 @@ check: [invariants]
 expect: valid
 seed: 20
 boot-seed: -2000
+ending: requests-first
+watch: short
 heal: 4s
 faults: []
 plan:

@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c3 added 1 and was acknowledged, but c2's "read -> [22,21,25]" lacks it.
-format: 8
+format: 12
+edition: 15
+violated: records-kept
 description: redis-split-rename-general
 app: "./rewriting.app.ts"
 env: { BUG: split-rename }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 22
+ending: quiet-first
+watch: short
 heal: 2s
 faults:
   - { name: tolerated-slow-sync.1, slow-sync: db, extra: 63.464ms, before: { step: rare, by: db, nth: 1, from: 166.666ms }, for: 250ms }

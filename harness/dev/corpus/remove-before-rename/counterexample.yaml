@@ -1,5 +1,7 @@
 # records-kept is violated: lost: c1 added 7 and was acknowledged, but c2's "read -> [121,127,131,132,134,135,138,141,142,149,153,154,155,157,164,1000002]" lacks it.
-format: 6
+format: 12
+edition: 15
+violated: records-kept
 description: remove-before-rename-general
 app: "./store.app.ts"
 env: { STORE: snapshots, BUG: remove-before-rename }
@@ -13,6 +15,8 @@ settle: 20s
 check: [records-kept, invariants]
 expect: valid
 seed: 1003
+ending: quiet-first
+watch: short
 heal: 2.047827s
 faults:
   - { name: tolerated-kill-all.1, kill: db, between: handlers, before: { step: "db: sync log after write log", by: db, nth: 1, from: 19.308ms }, for: 4.479ms }

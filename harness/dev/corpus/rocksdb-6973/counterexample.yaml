@@ -1,5 +1,7 @@
 # linearizable is violated: process c6, "read -> null" in [301.039 ms, 396.441 ms] needs a value that was there at the start, but process c6, "write 2" in [32.216 ms, 70.263 ms] shows that another value was there in between, and nothing wrote the old one again.
-format: 8
+format: 12
+edition: 15
+violated: linearizable
 description: rocksdb-6973-aimed
 app: "./compacting.app.ts"
 env: { WORKLOAD: register }
@@ -13,6 +15,8 @@ settle: 20s
 check: [linearizable, invariants]
 expect: valid
 seed: 5
+ending: requests-first
+watch: short
 heal: 1s
 faults:
   - { name: delay-thread-1, delay-thread: db, lines: [driver before pthread_mutex_lock], extra: 100ms, at: 0s }

@@ -1,5 +1,7 @@
 # linearizable is violated: process c1, "read -> 35" in [14711.072 ms, 14716.561 ms]: no ordering with the 7 overlapping operations produces that result (the state then is one of 8 states).
-format: 6
+format: 12
+edition: 15
+violated: linearizable
 description: slow-failure-detector-aimed
 app: "./failover.app.ts"
 env: { BUG: slow-failure-detector }
@@ -12,6 +14,8 @@ settle: 3s
 check: [linearizable, invariants]
 expect: valid
 seed: 1
+start-offsets: {}
+ending: quiet-first
 heal: 15s
 faults:
   - { name: fate.1, bias: store2 -> store1, toward: late, before: { send: ack, by: store2, nth: 1 }, for: 1us }

@@ -1,5 +1,7 @@
 # starts is violated: db cannot be restarted: it exited 10 times in a row, last with code 1: the root page is corrupt
-format: 6
+format: 12
+edition: 15
+violated: starts
 description: torn-commit-general
 app: "./store.app.ts"
 env: { STORE: pages, WORKLOAD: register, BUG: torn-commit }
@@ -13,6 +15,8 @@ settle: 20s
 check: [linearizable, invariants]
 expect: valid
 seed: 1008
+ending: requests-first
+watch: short
 heal: 1.1875s
 faults:
   - { name: tolerated-power-cut-mid-write.14, power-cut: db, clients: reset, between: handlers, before: { step: "db: sync db after write db", by: db, nth: 1, from: 1.133138s }, for: 1s }

@@ -1,5 +1,7 @@
 # liveness is violated: c1 (asking: request 1ms of work) was not answered within 20s after everything had healed at 9s, except with errors; the last error was: CLUSTERDOWN The cluster is down
-format: 8
+format: 12
+edition: 15
+violated: liveness
 description: valkey-2169-aimed
 app: "./cluster.app.ts"
 nodes: [redis1, redis2, redis3, redis4, redis5, redis6, redis7]
@@ -12,6 +14,8 @@ settle: 20s
 check: [invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 9s
 faults:
   - { name: partition-1, partition: redis2 -> redis5, at: 8s, for: 900ms }

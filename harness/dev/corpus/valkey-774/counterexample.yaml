@@ -1,5 +1,7 @@
-# starts is violated: redis1 cannot be restarted: it exited 12 times in a row, last with code 1: Unrecoverable error: corrupted cluster config file "19f6b0f31638e916fdc4b9ed081fa0a25c5534e7 10.0.0.6:6379@16379,,tls-port=0,shard-id=1c1ca798cb15eeec7eb9e403cc4b1e3a31eee8f0 slave 4960c31b98e73cc8dafefc01f4f5f40afdf126da 0 1768225601011 3 connected ".
-format: 8
+# starts is violated: redis3 cannot be restarted: it exited 11 times in a row, last with code 1: Unrecoverable error: corrupted cluster config file "c888a437744ded74df76255b2e25c2359040d765 10.0.0.5:6379@16379,,tls-port=0,shard-id=b5064e0543d8dd376fd622b99e5114e573d1d54c slave 28d6297349ee4abfe7c862bbabac3260fcf35a53 0 1768225601018 2 connected ".
+format: 12
+edition: 15
+violated: starts
 description: valkey-774-aimed
 app: "./cluster.app.ts"
 supports: [failover]
@@ -13,6 +15,8 @@ settle: 20s
 check: [invariants]
 expect: valid
 seed: 1
+ending: requests-first
+watch: long
 heal: 2.87975s
 faults:
   - { name: tolerated-power-cut-mid-send.1, power-cut: [redis1, redis2, redis3, redis4, redis5, redis6, redis7], clients: reset, between: handlers, at: 1.429212s, for: 1.975ms }

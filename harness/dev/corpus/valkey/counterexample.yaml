@@ -1,5 +1,7 @@
 # contract is violated: valkey2 died of SIGABRT in propagateNow: ==> server.c:3604 '!isPausedActions(PAUSE_ACTION_REPLICA) || server.client_pause_in_transaction || server.server_del_keys_in_slot' is not true (src/server.c:3604)
-format: 6
+format: 12
+edition: 15
+violated: contract
 description: Valkey Cluster survives a kill while slots migrate
 app: "./cluster.app.ts"
 nodes: [valkey1, valkey2, valkey3]
@@ -12,6 +14,8 @@ settle: 20s
 check: [invariants]
 expect: valid
 seed: 3
+ending: requests-first
+watch: short
 heal: 2.4s
 faults:
   - { name: kill-1, kill: valkey1, between: handlers, when: { fact: paused, nth: 1 }, for: 100ms }
