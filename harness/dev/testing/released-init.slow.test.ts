@@ -51,7 +51,9 @@ describe.each(releases)("a project of $version", ({ version, findings, cases }) 
 
   it.each(Object.entries(findings))("still shows the bug of %s", async (name, finding) => {
     const { status, out } = await replay(name);
-    expect([status, out.replace(/\s+/g, " ")]).toEqual([1, expect.stringContaining(finding)]);
+    // The files of the mutants expect their violations.
+    const expectedStatus = name.startsWith("mirror") ? 0 : 1;
+    expect([status, out.replace(/\s+/g, " ")]).toEqual([expectedStatus, expect.stringContaining(finding)]);
   });
 
   it("finds both mutants of the template, and passes its correct protocol", async () => {

@@ -42,9 +42,9 @@ describe.skipIf(unsupportedPlatform() !== undefined || lacks("gcc"))("the files 
   beforeAll(() => void execFileSync("gcc", ["-g", "-w", "ids.c", "-o", "ids"], { cwd: folder }));
 
   testFiles("c", {
-    hangs: ["it still does not listen on port 7000; its process is running"],
+    hangs: ["it still does not listen on port 7000, as it does without faults"],
     loops: ["ids2 cannot be restarted", "the index is stale"],
-    errors: ["although all servers had succeeded before the faults"],
+    errors: ["although both servers succeed without faults"],
   });
 });
 
@@ -53,7 +53,7 @@ describe("the files of a Node.js server:", () => {
     hangs: ["liveness is violated"],
     errors: ["liveness is violated"],
   });
-  testFiles("unused", { hangs: ["it still does not listen on any port; its process is running"] });
+  testFiles("unused", { hangs: ["it still does not listen on any port, as it does without faults"] });
 });
 
 describe("the files of 0.9.0 for the same Node.js server:", () => {
