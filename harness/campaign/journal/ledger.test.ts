@@ -1,10 +1,11 @@
 /** The ledger hands out seeds that have not yet been run on the current version of the scenarios. */
 
 import { describe, expect, it } from "vitest";
+import { edition } from "../../scenario/stored/edition.ts";
 import { nextSeed, readLedger } from "./ledger.ts";
 
 const line = (campaign: string, from: number, to: number, version = "1.0.0"): string =>
-  `${JSON.stringify({ campaign, version, edition: 2, from, to })}\n`;
+  `${JSON.stringify({ campaign, version, edition, from, to })}\n`;
 
 describe("the ledger", () => {
   const lines = readLedger(

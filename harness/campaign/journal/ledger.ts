@@ -3,6 +3,7 @@
  * file.
  */
 
+import { edition } from "../../scenario/stored/edition.ts";
 import { withoutHash } from "./journal.ts";
 
 /** One line: seeds `from` up to, not including, `to` of a scenario as it stood, under one version of seedquake. */
@@ -34,9 +35,9 @@ export function nextSeed(lines: readonly LedgerLine[], campaigns: ReadonlySet<st
   const names = new Set([...campaigns].map(withoutHash));
   // A release keeps many seeds of the earlier ones, so only a new major version starts over.
   const majorOf = (text: string): number => Number.parseInt(text, 10);
-  // The first release hashed scenarios differently. Its lines count by name, as it does no harm to skip seeds.
+  // Another edition may hash the same scenario differently. Its lines count by name, as it does no harm to skip seeds.
   const counts = (one: LedgerLine): boolean =>
     majorOf(one.version) === majorOf(version) &&
-    (one.edition === undefined ? names.has(withoutHash(one.campaign)) : campaigns.has(one.campaign));
+    (one.edition === edition ? campaigns.has(one.campaign) : names.has(withoutHash(one.campaign)));
   return lines.reduce((next, one) => (counts(one) ? Math.max(next, one.to) : next), 1);
 }
