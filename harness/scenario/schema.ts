@@ -149,6 +149,20 @@ const seedKeys = {
   ).optional(),
 };
 
+/** The rest of an explicit scenario. */
+const planKeys = {
+  heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
+  plan: doc(z.array(planned), "Explicit scenarios: every operation of every client.").optional(),
+  inputs: doc(
+    z.strictObject({
+      processor: doc(z.string(), "The model name of the processor."),
+      programs: doc(z.record(z.string(), z.string()), "The path of each executable outside the project, by its name.").optional(),
+      files: doc(z.record(z.string(), z.string()), "The hash of each file, by its path on the simulated machine."),
+    }),
+    "Explicit scenarios: what the executables read when it was saved. If that has changed and the plan passes, its variations are searched.",
+  ).optional(),
+};
+
 /** The entries of `supports`. */
 const claims = z.enum([
   "persistence",
@@ -325,19 +339,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       { file: "scenarios/raft.yaml" },
     ).optional(),
     ...seedKeys,
-    heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
-    plan: doc(z.array(planned), "Explicit scenarios: every operation of every client.").optional(),
-    inputs: doc(
-      z.strictObject({
-        processor: doc(z.string(), "The model name of the processor."),
-        programs: doc(
-          z.record(z.string(), z.string()),
-          "The path of each executable outside the project, by its name.",
-        ).optional(),
-        files: doc(z.record(z.string(), z.string()), "The hash of each file, by its path on the simulated machine."),
-      }),
-      "Explicit scenarios: what the executables read when it was saved. If that has changed and the plan passes, its variations are searched.",
-    ).optional(),
+    ...planKeys,
   } satisfies Record<Exclude<Key, "cases" | "matrix">, z.ZodType>);
 }
 
