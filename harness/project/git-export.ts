@@ -141,15 +141,20 @@ function cacheOutside(repository: string): string {
 /** This name is reserved, and never resolves. */
 const noHost = "no-database.invalid";
 
-/** A build script may run migrations, and those of an old version must not reach the user's database. Generators still need a valid URL. */
-const withoutDatabase = (value: string): string =>
-  value.replace(/^((?:jdbc:)?(?:postg|mysql|mariadb|mongodb|redis|sqlserver|libsql|prisma)[\w+]*:\/\/).*/is, `$1${noHost}/none`);
+const databaseUrl = /^((?:jdbc:)?(?:postg|mysql|mariadb|mongodb|redis|mssql|sqlserver|libsql|prisma)[\w+]*:\/\/).*/is;
+const databaseHost = /(?:DB|DATABASE|SQL|^PG|POSTGRES|MONGO|REDIS|ORM)\w*(?:HOST(?:NAME|ADDR|S)?|SERVER|ADDR(?:ESS)?)$/i;
+
+/** A build script may run migrations, and those of an old version must not reach the user's database. Without a value, it would try localhost. */
+function withoutDatabase(name: string, value: string): string {
+  if (databaseHost.test(name)) return noHost;
+  return value.replace(databaseUrl, `$1${noHost}/none`).replace(/(?<=(?:^|[; ])(?:host|server|data source)=)[^; ]+/gi, noHost);
+}
 
 function runBuild(command: string, cwd: string, repository: string): void {
   const isOutside = (path: string): boolean => !isAbsolute(path) || !isInside(repository, path);
   const variables = environment().flatMap(([name, value]) => {
     const kept = value.split(delimiter).filter(isOutside);
-    return kept.length === 0 ? [] : [[name, withoutDatabase(kept.join(delimiter))]];
+    return kept.length === 0 ? [] : [[name, withoutDatabase(name, kept.join(delimiter))]];
   });
   process.stderr.write(`building the old version once, in ${cwd}: ${command}\n`);
   const env = { ...Object.fromEntries(variables), PGHOST: noHost, MYSQL_HOST: noHost };

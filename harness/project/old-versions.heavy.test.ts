@@ -75,8 +75,9 @@ test("neither an export nor its build changes the working tree, .git or node_mod
 
 test("a build does not get the address of the user's database", () => {
   vi.stubEnv("DATABASE_URL", "postgres://dev@localhost:5432/shop");
-  const built = exported("HEAD", 'printf "$DATABASE_URL $PGHOST" > address');
-  expect(read("address", built)).toBe("postgres://no-database.invalid/none no-database.invalid");
+  vi.stubEnv("DB_HOST", "127.0.0.1");
+  const built = exported("HEAD", 'printf "$DATABASE_URL $PGHOST $DB_HOST" > address');
+  expect(read("address", built)).toBe("postgres://no-database.invalid/none no-database.invalid no-database.invalid");
 });
 
 test("a build does not write through a committed link to the working tree", () => {

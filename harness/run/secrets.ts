@@ -31,13 +31,18 @@ interface FurtherSecrets {
   readonly learned?: readonly Variables[];
   /** Those of the environment, which the system may never see. */
   readonly outer?: readonly Variables[] | undefined;
+  /** Whether the system reads files that seedquake does not know, and so counts as having secrets. */
+  readonly mayHaveOthers?: boolean;
 }
 
 /** `own`: the secrets that the system under test is known to get. */
-export function maskingOf(own: readonly Variables[], { names, learned = [], outer = [] }: FurtherSecrets = {}): ScenarioSecrets {
-  const hasOwn = !new Secrets([...own, ...learned], { names }).isEmpty;
+export function maskingOf(
+  own: readonly Variables[],
+  { names, learned = [], outer = [], mayHaveOthers }: FurtherSecrets = {},
+): ScenarioSecrets {
+  const hasOwn = mayHaveOthers === true || !new Secrets([...own, ...learned], { names }).isEmpty;
   // Otherwise a result would differ on a machine that has an unrelated token in its environment, or a password that is a plain word.
-  const options = { names, hidesTokens: hasOwn };
+  const options = { names, hidesTokens: mayHaveOthers === true ? ("always" as const) : hasOwn };
   const known = [...own, ...new Secrets(outer, options).distinctive];
   const given = new Secrets(known, options);
   return { all: learned.length === 0 ? given : new Secrets([...known, ...learned], options), given, hasOwn };

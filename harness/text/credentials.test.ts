@@ -1,6 +1,12 @@
 import { expect, it } from "vitest";
 import { namesCredential } from "./credential-names.ts";
-import { credentialsAmong, credentialsInArguments, credentialsInCode, credentialsInData } from "./credentials.ts";
+import {
+  credentialsAmong,
+  credentialsInArguments,
+  credentialsInCode,
+  credentialsInData,
+  generatedCredentialsInCode,
+} from "./credentials.ts";
 
 const words = (text) => text.trim().split(/\s+/);
 
@@ -59,9 +65,27 @@ it("takes no option for a credential", () => {
 });
 
 it("finds only quoted credentials in code", () => {
-  expect(credentialsInCode('args: ["--api-key=pear-tree"], "token": user.token')).toEqual([{ API_KEY: "pear-tree" }]);
+  expect(credentialsInCode('args: ["--api-key=pear-tree"], "token": user.token')).toContainEqual({ API_KEY: "pear-tree" });
   expect(credentialsInCode('headers: { authorization: "Bearer fig-tree" }').flatMap(Object.values)).toContain("fig-tree");
   expect(credentialsInCode('const password = user.password;\nconst env = { API_KEY: "plum-tree", port: 1 };')).toEqual([
     { API_KEY: "plum-tree" },
   ]);
+});
+
+it.each([
+  'const API_KEY: string = "k3x9q7w2z8";',
+  'const secret = process.env.SECRET ?? "k3x9q7w2z8";',
+  'headers.set("x-auth-token", `k3x9q7w2z8`);',
+  'headers: { authorization:\n  "Bearer k3x9q7w2z8" }',
+  'args: ["--api-key",\n  "k3x9q7w2z8"]',
+  'args: ["--api-key=k3x9q7w2z8"]',
+  'fetch("http://app:k3x9q7w2z8@api/")',
+])("finds the generated credential in %j", (code) => {
+  expect(generatedCredentialsInCode(code).flatMap(Object.values)).toEqual(["k3x9q7w2z8"]);
+});
+
+it("takes no ordinary text of an app file for a credential", () => {
+  const code =
+    'fetch(url, { credentials: "same-origin" }); const STOCK_KEY = "warehouse:north", session = "checkout", id = "k3x9q7w2z8";';
+  expect(generatedCredentialsInCode(code)).toEqual([]);
 });

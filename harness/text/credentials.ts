@@ -109,7 +109,25 @@ export function credentialsIn(text: string): Variables[] {
 
 /** The credentials in source code, where only a quoted text is a value. */
 export function credentialsInCode(text: string): Variables[] {
-  return asVariables(foundIn(text, true));
+  return [...asVariables(foundIn(text, true)), ...generatedCredentialsInCode(text)];
+}
+
+/**
+ * The texts in source code that follow the name of a credential, in an assignment, a default or a call, and that are not ordinary words. Code
+ * has such names for other things too, as in `credentials: "include"`.
+ */
+export function generatedCredentialsInCode(text: string): Variables[] {
+  const found = [...text.matchAll(/(["'`])(?:(?:Bearer|Basic|Token) )?([^\s"'`]{8,})\1/g)].flatMap(
+    ({ 2: literal = "", index }): Found[] => {
+      const before = text.slice(Math.max(0, index - 100), index).replace(/: *string\b/, "");
+      const name = /(?<![\w-])([\w-]+)["'`\]]{0,2}\s*(?:[:=,]|\?\?|\|\|)\s*$/.exec(before)?.[1] ?? "";
+      const isLikely =
+        looksGenerated(literal) || (kindOfName(name) === "credential" && literal.length >= 12 && /[\d-]/.test(literal));
+      const isWhole = isLikely && !/^--|\$\{/.test(literal) && isCredential(name, literal);
+      return isWhole ? [[variableNameFor(name), literal]] : foundIn(literal);
+    },
+  );
+  return asVariables(found);
 }
 
 /** The credentials among the words of a command. A word with spaces stays one value. */

@@ -6,7 +6,7 @@ const longWord = new RegExp(`[\\w-]{${shortest},}`, "g");
 const isGenerated = (word: string): boolean => /\d/.test(word) || word.length >= 2 * shortest;
 
 const header = /^([\w-]*(?:cookie|authorization|token|api-?key)): *(.*)/gim;
-const jsonField = /"\w*(?:token|api_?key|secret)" *: *"([^"]+)"/gi;
+const jsonField = /"[\w-]*(?:token|api[_-]?key|secret)" *: *"([^"]+)"/gi;
 
 function valuesOfHeader(name: string, text: string): string[] {
   if (!/cookie$/i.test(name)) return [text];

@@ -6,7 +6,7 @@ const commonWords: ReadonlySet<string> = new Set(
   postgres postgresql pgsql mysql mariadb mongo mongodb redis valkey rabbitmq kafka nats etcd minio minioadmin sqlite elastic elasticsearch
   consul vault nginx docker node nodejs linux localhost local host http https tcp udp grpc amqp smtp ws wss api app application web www db data
   database development production staging debug info warn warning error verbose true false none null enabled disabled required optional
-  basic bearer header cookie session memory file files public private internal external standalone cluster primary replica master leader
+  include omit same-origin basic bearer header cookie session memory file files public private internal external standalone cluster primary replica master leader
   follower server servers service client clients worker workers queue cache store storage backend frontend network system process json text
   read write value values message messages request response timeout connection invalid valid unknown failed failure success crash restart
   partition scenario scenarios report reports seedquake us eu east west central utf`.split(/\s+/),

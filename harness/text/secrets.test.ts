@@ -179,3 +179,10 @@ it("keeps a list of numbers that only counts", () => {
   const list = "[47, 48, 49, 50, 51, 52, 53]";
   expect(new Secrets([{ API_KEY: "test-key-1234" }]).mask(list)).toBe(list);
 });
+
+it("masks a stored text in which the numbers of a secret were replaced", () => {
+  const secrets = new Secrets([{ API_KEY: "tenant-key-2024", HOST: "localhost:3000" }]);
+  expect(secrets.remask("no row for tenant-key-# at $HOST", (text) => text.replace(/\d+/g, "#"))).toBe(
+    "no row for $API_KEY at localhost:#",
+  );
+});

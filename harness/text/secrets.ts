@@ -12,7 +12,7 @@
  */
 
 import escapeStringRegexp from "escape-string-regexp";
-import { kindOfName } from "./credential-names.ts";
+import { kindOfName, variableNameFor } from "./credential-names.ts";
 import type { Variables } from "./credentials.ts";
 import { hasOnlyCommonWords, isCommonWord, isPartOfName, isShort } from "./ordinary-values.ts";
 import { ByteLists } from "./secret-bytes.ts";
@@ -39,15 +39,21 @@ const longestEscaped = 500;
 const issuedToken =
   /(?<=[Aa]uthorization["']?: ?["']?(?:Bearer (?=[\w.~+/=|-]{8})|Basic ))[\w.~+/=|-]+|\beyJ[\w-]{8,}\.eyJ[\w.-]*/g;
 /** A program may print a setting from a file that seedquake does not know, such as `apiKey: 'k3x9q7w2z8'`. */
-const printedSetting = /((?:password|secret|(?:api|access|private|secret)[_-]?key)\\?["']?(?:: ?|=)\\?["']?)([\w.~+/=-]{12,})/gi;
+const printedSetting =
+  /((?:password|secret|(?:api|access|private|secret)[_-]?key)\\?["']?(?:: ?| ?= ?)\\?["']?)([^\s"'`\\,;&$*)}\]][^\s"'`\\,;&)}\]]{11,})/gi;
+const isGenerated = (value: string): boolean => /\d[a-z]|[a-z]\d\w/i.test(value);
+
+/** The settings that the mask hides in this text, so that they can be masked elsewhere too. */
+export function printedSettingsIn(text: string): Variables[] {
+  const found = [...text.matchAll(printedSetting)].filter(([, , value]) => isGenerated(value!));
+  return found.map(([, name, value]) => ({ [variableNameFor(name!)]: value! }));
+}
 
 /** Hides the tokens and keys that can be recognized without knowing them. */
-export function withoutTokens(text: string): string {
+function withoutTokens(text: string): string {
   return text
     .replace(issuedToken, "***")
-    .replace(printedSetting, (whole, name: string, value: string) =>
-      /\d/.test(value) && /[a-z]/i.test(value) ? `${name}***` : whole,
-    );
+    .replace(printedSetting, (whole, name: string, value: string) => (isGenerated(value) ? `${name}***` : whole));
 }
 
 const reference = /\{\{secret:([^{}]+)\}\}/g;
@@ -64,8 +70,8 @@ interface Spelling {
 export interface SecretsOptions {
   /** The names that reports show anyway, such as those of nodes and images. */
   readonly names?: readonly string[] | undefined;
-  /** Whether it also applies `withoutTokens`. Default: true. */
-  readonly hidesTokens?: boolean;
+  /** Whether it also hides the tokens that it does not know. Default: true, which applies only if there are secrets. */
+  readonly hidesTokens?: boolean | "always";
 }
 
 /** The mask for some secret variables. */
@@ -81,7 +87,7 @@ export class Secrets {
   private readonly edges: RegExp;
   private readonly escaped: { readonly pattern: RegExp; readonly name: string; readonly length: number }[] = [];
   private readonly byteLists = new ByteLists();
-  private readonly hidesTokens: boolean;
+  private readonly hidesTokens: boolean | "always";
 
   constructor(files: readonly Variables[], { names = [], hidesTokens = true }: SecretsOptions = {}) {
     this.hidesTokens = hidesTokens;
@@ -127,7 +133,7 @@ export class Secrets {
   }
 
   get isEmpty(): boolean {
-    return this.spellings.size === 0;
+    return this.spellings.size === 0 && this.hidesTokens !== "always";
   }
 
   /** Writes `$NAME` in place of each secret. */
@@ -158,11 +164,19 @@ export class Secrets {
     return text.replace(reference, (_, id: string) => this.texts.get(id) ?? onMissing(id));
   }
 
-  /** Masks a stored text by today's rule. An earlier release may have left a secret in it, or masked an ordinary word. */
-  remask(stored: string): string {
-    const names = [...this.texts.keys()].filter((id) => /^\w+$/.test(id)).sort((a, b) => b.length - a.length);
-    const unmasked = names.reduce((text, name) => text.replaceAll(`$${name}`, () => this.texts.get(name)!), stored);
-    return this.mask(unmasked);
+  /**
+   * Masks a stored text by today's rule. An earlier release may have left a secret in it, or masked an ordinary word. `rewrite`: what has been done
+   * to the whole text, such as the removal of its numbers.
+   */
+  remask(stored: string, rewrite: Mask = (text) => text): string {
+    const variables = [...this.texts].filter(([id]) => /^\w+$/.test(id)).sort(([a], [b]) => b.length - a.length);
+    const remasked = variables.reduce((text, [name, value]) => {
+      const masked = this.mask(value);
+      if (masked === value) return text.replaceAll(rewrite(`$${name}`), () => rewrite(value));
+      // Little may be left of a value, and then it would match other text.
+      return rewrite(value).length < shortestPart ? text : text.replaceAll(rewrite(value), () => rewrite(masked));
+    }, stored);
+    return this.mask(remasked);
   }
 
   private replace(text: string, replacement: (spelling: Spelling, found: string) => string): string {

@@ -10,6 +10,7 @@ import { updateFile, writeUserFile } from "../../project/write-file.ts";
 import { argument, posixQuote } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { orElse } from "../../text/or-else.ts";
+import { Secrets } from "../../text/secrets.ts";
 import type { Add } from "../command.ts";
 import { addIsolationFlag, consentFlag, givenConsent } from "../consent.ts";
 import { duration, workersOption } from "../options.ts";
@@ -25,6 +26,7 @@ import { httpScenarioName } from "./http/init-http.ts";
 import { initApp, type TimeLimits, type Written } from "./init-app.ts";
 import { initKubernetes } from "./kubernetes/init-kubernetes.ts";
 import { isChart, kubernetesInputsOf } from "./kubernetes/inputs.ts";
+import { readCommand } from "./live/command.ts";
 import { findDatabases, unsimulatedServices } from "./live/databases.ts";
 import { checkLiveNode, initCommand, initLiveNode } from "./live/init-live.ts";
 import { forLinuxServers } from "./other-platform.ts";
@@ -134,7 +136,7 @@ async function setUpBy({ app, command, trial, package: from, time }: Flags, fold
   const written = await initCommand(command, folder, trial, complain, limits.deadlineMs);
   const next = written.isRunnable
     ? `next: npx seedquake run ${argument(join(folder, written.scenario))}${consentFlag()}`
-    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${posixQuote(command)}${written.needsTime === true ? " --time 10m" : ""}${consentFlag()}`;
+    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${posixQuote(new Secrets([readCommand(command).secrets]).mask(command))}${written.needsTime === true ? " --time 10m" : ""}${consentFlag()}`;
   return {
     lines: [...written.files.map((file) => `wrote ${join(folder, file)}`), ...written.lines],
     next: [next],

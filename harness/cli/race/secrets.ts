@@ -5,14 +5,17 @@
 
 import { readProjectEnvFiles } from "../../hosts/common/env-files.ts";
 import { environmentSecrets, rememberSecrets } from "../../project/output-mask.ts";
-import { maskingOf, withoutSecrets } from "../../run/secrets.ts";
+import { maskingOf, type ScenarioSecrets, withoutSecrets } from "../../run/secrets.ts";
 import { variableNameFor } from "../../text/credential-names.ts";
 import { credentialsAmong, credentialsInData, type Variables } from "../../text/credentials.ts";
 import { mapTexts } from "../../text/masked-values.ts";
-import { type Mask, Secrets, withoutTokens } from "../../text/secrets.ts";
+import { type Mask, printedSettingsIn, Secrets } from "../../text/secrets.ts";
 import type { SavedRace, SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 import { UsageError } from "../usage.ts";
 import type { Invocation } from "./flags.ts";
+
+/** Tests may print a new password for each user that they create. */
+const maxPrinted = 100;
 
 const assignmentOf = (text: string): [name: string, value: string] => text.split(/=(.*)/s, 2) as [string, string];
 
@@ -34,9 +37,10 @@ function namesIn({ race, effects, statements }: SuiteFinding): string[] {
 export class RaceSecrets {
   /** The invocation with references in place of its credentials, for reports and race files. */
   readonly stored: Invocation;
-  /** For the output of the tests. */
-  readonly mask: Mask;
   private readonly variables: readonly Variables[];
+  private readonly ofOutput: Secrets;
+  /** The settings that the tests have printed, by their JSON. */
+  private readonly printed = new Map<string, Variables>();
   private readonly credentials: Secrets;
 
   /** `invocation` has its real values. */
@@ -48,9 +52,8 @@ export class RaceSecrets {
     // A typed value may replace a variable of the same name, as a test key replaces the real one. So its reference has a name of its own.
     const renamed = typed.flatMap((one) => Object.entries(one)).map(([name, value]) => ({ [typedName(name)]: value }));
     this.credentials = new Secrets([...credentialsAround(envFiles), ...renamed]);
-    const all = new Secrets(this.variables, { names: [process.cwd()] });
-    this.mask = all.isEmpty ? withoutTokens : all.mask;
-    rememberSecrets(all);
+    this.ofOutput = new Secrets(this.variables, { names: [process.cwd()], hidesTokens: "always" });
+    rememberSecrets(this.ofOutput);
     const { refer } = this.credentials;
     // A variable is taken from the environment as a whole.
     const storedEnv = env.map((text) => {
@@ -60,15 +63,26 @@ export class RaceSecrets {
     this.stored = { ...invocation, ...mapTexts({ command, setup, start }, refer), env: storedEnv };
   }
 
+  /** For the output of the tests. A key that they print from their own configuration is then masked in the result too. */
+  readonly mask: Mask = (text) => {
+    for (const setting of printedSettingsIn(text))
+      if (this.printed.size < maxPrinted) this.printed.set(JSON.stringify(setting), setting);
+    return this.ofOutput.mask(text);
+  };
+
+  private maskingFor(names: readonly string[]): ScenarioSecrets {
+    return maskingOf(this.variables, { names, learned: [...this.printed.values()], mayHaveOthers: true });
+  }
+
   maskFinding(finding: SuiteFinding): SuiteFinding {
-    const masked = withoutSecrets(finding, maskingOf(this.variables, { names: namesIn(finding) }));
+    const masked = withoutSecrets(finding, this.maskingFor(namesIn(finding)));
     return { ...masked, race: mapTexts(finding.race, this.credentials.refer) };
   }
 
   maskResult({ findings, ...rest }: SuiteResult): SuiteResult {
     const names = [...findings.flatMap(namesIn), ...rest.coverage.operations.map(({ name }) => name), ...rest.dataTables];
     return {
-      ...withoutSecrets(rest, maskingOf(this.variables, { names })),
+      ...withoutSecrets(rest, this.maskingFor(names)),
       findings: findings.map((one) => this.maskFinding(one)),
     };
   }

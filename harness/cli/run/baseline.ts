@@ -17,7 +17,7 @@ import {
   rulingsOf,
   updateBaseline,
 } from "../../campaign/baseline/index.ts";
-import { currentCause } from "../../campaign/baseline/unmasked-causes.ts";
+import { remasked } from "../../campaign/baseline/unmasked-causes.ts";
 import { whyKept } from "../../campaign/baseline/update.ts";
 import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
@@ -115,13 +115,7 @@ export class BaselineGate {
   private maskEntries({ scenario, failures }: Campaign, catalogue: Catalogue): void {
     const secrets = secretsOf(scenario, catalogue).all;
     const found = failures.flatMap(({ violation }) => causesOf(violation));
-    this.entries = this.entries.map((entry) => {
-      if (entry.scenario !== fullName(scenario) || entry.cause === undefined) return entry;
-      const cause = entry.cause.map((known) => currentCause(known, found, secrets));
-      // The signature of an assertion has its message.
-      const signature = entry.signature?.replace(entry.cause[0]!, () => cause[0]!);
-      return { ...entry, cause, signature };
-    });
+    this.entries = this.entries.map((entry) => (entry.scenario === fullName(scenario) ? remasked(entry, found, secrets) : entry));
   }
 
   /** The comparison with the baseline, for reports. */

@@ -4,7 +4,7 @@
  */
 
 import { readFileSync } from "node:fs";
-import { credentialsInCode, credentialsInData, type Variables } from "../../text/credentials.ts";
+import { credentialsInData, generatedCredentialsInCode, type Variables } from "../../text/credentials.ts";
 import { IssuedSecrets } from "../../text/issued-secrets.ts";
 import { orElse } from "../../text/or-else.ts";
 import { type Mask, Secrets } from "../../text/secrets.ts";
@@ -45,7 +45,7 @@ export function learnFromHttp(message: string): void {
 
 /** The credentials that are written in an app file, as in a header of its `operate`. A compose file or a chart has its own reader. */
 export function credentialsInAppFile(path: string): Variables[] {
-  return /\.[cm]?[jt]sx?$/.test(path) ? credentialsInCode(orElse(() => readFileSync(path, "utf8"), "")) : [];
+  return /\.[cm]?[jt]sx?$/.test(path) ? generatedCredentialsInCode(orElse(() => readFileSync(path, "utf8"), "")) : [];
 }
 
 /** The mask of a system's runs. */

@@ -107,10 +107,12 @@ export function violationShape(violation: Violation): string {
   return `${kind}: ${released === undefined ? code : sentenceShape(released)}`;
 }
 
+export const withoutNumbers = (text: string): string => text.replace(/[-+]?\d[\d.]*(?:ns|us|ms|s|m|h|%)?/g, "#");
+
 /** Nodes without their numbers, numbers as #, contents and quotations as dots, and a list of equal items as one item. */
 function sentenceShape(sentence: string): string {
   const plain = withoutContents(sentence.replace(/ \([^()]*\.[jt]s:\d+[^()]*\)/g, "").replace(/"[^"]*"/g, '"."'));
-  return plain.replace(/[-+]?\d[\d.]*(?:ns|us|ms|s|m|h|%)?/g, "#").replace(/(\b[\w#]+)(?:(?:, | and )\1)+/g, "$1");
+  return withoutNumbers(plain).replace(/(\b[\w#]+)(?:(?:, | and )\1)+/g, "$1");
 }
 
 /** Lists and maps as a dot, from the inside out. */
