@@ -47,13 +47,15 @@ plan: [{ id: o1, client: c1, at: 250ms, f: read }]
 describe("a settle time that barely exceeds the clients' time-out", () => {
   it("is mentioned if it left a client no time for a new request", () => {
     expect(sentence("800ms")).toMatch(
-      /^c1 \(asking: read\) was not answered within 800ms after everything had healed at 300ms; but c1 never sent a request, because an earlier operation was still pending: the client timeout is 1s, so `settle` should be well above that$/,
+      /^c1 \(asking: write 1000001\) was not answered within 800ms after everything had healed at 300ms; but c1 never sent a request, because an earlier operation was still pending: the client timeout is 1s, so `settle` should be well above that$/,
     );
     expect(sentence("1s")).toMatch(/; but c1 sent its request only 950ms after the heal, because an earlier operation/);
   });
 
   it("is not mentioned if there was enough time", () => {
     expect(sentence("3s")).toBeUndefined();
-    expect(sentence("3s", false)).toBe("c1 (asking: read) was not answered within 3s after everything had healed at 300ms");
+    expect(sentence("3s", false)).toBe(
+      "c1 (asking: write 3000001) was not answered within 3s after everything had healed at 300ms",
+    );
   });
 });
