@@ -5,7 +5,7 @@ import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
-import { readRecorded } from "../../project/load.ts";
+import { type RecordedDigest, readRecorded } from "../../project/load.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat, inFreeFolder } from "../../report/reported-run.ts";
 import { wordsOf } from "../../report/reporter.ts";
@@ -25,7 +25,15 @@ import type { Run } from "../../run/run.ts";
 import { withSecrets } from "../../run/secrets.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
-import { asExplicit, fullName, mutationExpected, type Scenario, type StrategyName, workloadOf } from "../../scenario/index.ts";
+import {
+  asExplicit,
+  type Catalogue,
+  fullName,
+  mutationExpected,
+  type Scenario,
+  type StrategyName,
+  workloadOf,
+} from "../../scenario/index.ts";
 import { failureRecordSchema } from "../../scenario/saved-runs.ts";
 import { isFromOtherEdition } from "../../scenario/stored/edition.ts";
 import { isLate, parseMutation } from "../../sim/index.ts";
@@ -132,6 +140,27 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
   return { ...scenario, mutation };
 }
 
+/** Saves the violation of a replayed run as the regression `name`. */
+function save(name: string, replayed: SearchedReplay, catalogue: Catalogue, earlier: RecordedDigest | undefined): void {
+  const { bare, traced, halted, scenario, seed } = replayed;
+  const { violation } = bare;
+  if (violation === undefined)
+    throw new UsageError(`--save ${name}: expected a run with a violation, found none at seed ${seed}`, "nothing-to-save");
+  const root = rootSeed(scenario, seed);
+  const explicit = scenario.explicit === undefined ? (halted ?? asExplicit(scenario, root, traced.plan, catalogue)) : scenario;
+  const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
+  // A counterexample that was edited since its report may no longer belong to that scenario.
+  const report: unknown = earlier?.digest === bare.digest ? earlier.failure : undefined;
+  const record = failureRecordSchema.safeParse(Object(report).record).data;
+  const saved = saveRegression(
+    name,
+    { ...explicit, inputs: traced.inputs },
+    { origin: scenario, violation, run: traced, was, record },
+    catalogue,
+  );
+  out(`saved as ${saved.file}; \`seedquake run\` runs it first from now on (${saved.suite})`);
+}
+
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const inspects = inspectingFlagOf(flags);
   const raceFile = findRaceFile(what);
@@ -180,7 +209,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const makeRun = (executor: Executor): Promise<SearchedReplay> =>
     runOrReproduce(executor, scenario, seed, catalogue, { explains, recorded: earlier });
   return withExecutor({ ...workers, reportsWarnings: true }, async (executor) => {
-    const { bare, traced, halted, scenario, seed, changed, isNew, isUnsearched } = await makeRun(executor);
+    const replayed = await makeRun(executor);
+    const { bare, traced, scenario, seed, changed, isNew, isUnsearched } = replayed;
     const { logLevel } = flags;
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
@@ -198,27 +228,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     for (const line of whyLines(why, traced, width)) out(line);
     for (const line of scoreLines(traced.alerts, width, how.paint)) out(line);
     for (const line of correlationLines(traced, scenario)) out(`tracing   ${line}`);
-    if (flags.save !== undefined) {
-      if (violation === undefined)
-        throw new UsageError(
-          `--save ${flags.save}: expected a run with a violation, found none at seed ${seed}`,
-          "nothing-to-save",
-        );
-      const root = rootSeed(scenario, seed);
-      const explicit =
-        scenario.explicit === undefined ? (halted ?? asExplicit(scenario, root, traced.plan, catalogue)) : scenario;
-      const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
-      // A counterexample that was edited since its report may no longer belong to that scenario.
-      const report: unknown = earlier?.digest === bare.digest ? earlier.failure : undefined;
-      const record = failureRecordSchema.safeParse(Object(report).record).data;
-      const saved = saveRegression(
-        flags.save,
-        { ...explicit, inputs: traced.inputs },
-        { origin: scenario, violation, run: traced, was, record },
-        catalogue,
-      );
-      out(`saved as ${saved.file}; \`seedquake run\` runs it first from now on (${saved.suite})`);
-    }
+    if (flags.save !== undefined) save(flags.save, replayed, catalogue, earlier);
     if (flags.timeline === true) {
       out(`${bare.events} events, ${traced.trace.length} records`);
       out(runCosts(metricsOf(traced.trace, traced.history, traced.samples, traced.virtualUs)));
