@@ -1,5 +1,7 @@
-# linearizable is violated: key x: process c2, "read x -> 24" in [12478.986 ms, 12492.685 ms]: no ordering with the 20 overlapping operations produces that result (the state then is one of many states).
-format: 6
+# linearizable is violated: key x: process c2, "read x -> 259" in [14790.069 ms, 14797.236 ms] needs a value that was there since process c1, "write x = 259" in [4631.127 ms, 4656.430 ms], but process c2, "write x = 11000002" in [14612.584 ms, 14790.069 ms] shows that another value was there in between, and nothing wrote the old one again.
+format: 12
+edition: 15
+violated: linearizable
 description: kv
 app: "./keys.app.ts"
 nodes: [valkey1, valkey2, valkey3]
@@ -11,338 +13,340 @@ start: warm
 settle: 20s
 check: [linearizable, invariants]
 expect: valid
-seed: 68
-heal: 6.4s
+seed: 1002
+ending: quiet-first
+watch: short
+heal: 9.214824s
 faults:
-  - { name: varied-latency, bias: [valkey1, valkey2, valkey3], toward: either, at: 1.4s }
+  - { name: varied-latency, bias: [valkey1, valkey2, valkey3], toward: either, at: 1.443035s }
 plan:
-  - { id: o1, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o2, client: c2, at: 1.4s, f: write, key: z, value: 2 }
-  - { id: o3, client: c1, at: 1.4s, f: write, key: z, value: 3 }
-  - { id: o4, client: c2, at: 1.4s, f: write, key: "y", value: 4 }
-  - { id: o5, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o6, client: c1, at: 1.4s, f: write, key: z, value: 6 }
-  - { id: o7, client: c3, at: 1.4s, f: read, key: x }
-  - { id: o8, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o9, client: c3, at: 1.4s, f: read, key: x }
-  - { id: o10, client: c3, at: 1.4s, f: read, key: z }
-  - { id: m1, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o11, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o12, client: c2, at: 1.4s, f: write, key: "y", value: 12 }
-  - { id: o13, client: c2, at: 1.4s, f: write, key: "y", value: 13 }
-  - { id: o14, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o15, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o16, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o17, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o18, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o19, client: c1, at: 1.4s, f: write, key: z, value: 19 }
-  - { id: o20, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o21, client: c1, at: 1.4s, f: read, key: x }
-  - { id: o22, client: c1, at: 1.4s, f: write, key: x, value: 22 }
-  - { id: o23, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o24, client: c1, at: 1.4s, f: write, key: x, value: 24 }
-  - { id: o25, client: c2, at: 1.4s, f: write, key: "y", value: 25 }
-  - { id: o26, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o27, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o28, client: c2, at: 1.4s, f: write, key: x, value: 28 }
-  - { id: o29, client: c3, at: 1.4s, f: write, key: "y", value: 29 }
-  - { id: o30, client: c1, at: 1.4s, f: write, key: z, value: 30 }
-  - { id: o31, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o32, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o33, client: c3, at: 1.4s, f: read, key: x }
-  - { id: o34, client: c3, at: 1.4s, f: write, key: "y", value: 34 }
-  - { id: o35, client: c1, at: 1.4s, f: write, key: z, value: 35 }
-  - { id: o36, client: c1, at: 1.4s, f: write, key: x, value: 36 }
-  - { id: o37, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o38, client: c2, at: 1.4s, f: write, key: "y", value: 38 }
-  - { id: o39, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o40, client: c3, at: 1.4s, f: read, key: x }
-  - { id: m2, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o41, client: c1, at: 1.4s, f: read, key: x }
-  - { id: o42, client: c1, at: 1.4s, f: write, key: x, value: 42 }
-  - { id: o43, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o44, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o45, client: c2, at: 1.4s, f: write, key: "y", value: 45 }
-  - { id: o46, client: c2, at: 1.4s, f: read, key: x }
-  - { id: m3, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o47, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o48, client: c2, at: 1.4s, f: write, key: z, value: 48 }
-  - { id: o49, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o50, client: c3, at: 1.4s, f: write, key: "y", value: 50 }
-  - { id: o51, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o52, client: c2, at: 1.4s, f: write, key: "y", value: 52 }
-  - { id: o53, client: c2, at: 1.4s, f: write, key: "y", value: 53 }
-  - { id: o54, client: c2, at: 1.4s, f: write, key: "y", value: 54 }
-  - { id: o55, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o56, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o57, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o58, client: c1, at: 1.4s, f: write, key: z, value: 58 }
-  - { id: o59, client: c2, at: 1.4s, f: write, key: "y", value: 59 }
-  - { id: o60, client: c1, at: 1.4s, f: write, key: x, value: 60 }
-  - { id: o61, client: c2, at: 1.4s, f: write, key: "y", value: 61 }
-  - { id: o62, client: c2, at: 1.4s, f: write, key: x, value: 62 }
-  - { id: o63, client: c1, at: 1.4s, f: write, key: x, value: 63 }
-  - { id: m4, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o64, client: c2, at: 1.4s, f: write, key: x, value: 64 }
-  - { id: m5, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o65, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o66, client: c2, at: 1.4s, f: write, key: x, value: 66 }
-  - { id: o67, client: c1, at: 1.4s, f: write, key: z, value: 67 }
-  - { id: o68, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o69, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o70, client: c2, at: 1.4s, f: write, key: x, value: 70 }
-  - { id: o71, client: c1, at: 1.4s, f: write, key: z, value: 71 }
-  - { id: o72, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o73, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o74, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: m6, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o75, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o76, client: c3, at: 1.4s, f: write, key: "y", value: 76 }
-  - { id: o77, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o78, client: c2, at: 1.4s, f: write, key: "y", value: 78 }
-  - { id: o79, client: c2, at: 1.4s, f: write, key: z, value: 79 }
-  - { id: m7, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o80, client: c1, at: 1.4s, f: write, key: x, value: 80 }
-  - { id: o81, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o82, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o83, client: c2, at: 1.4s, f: write, key: z, value: 83 }
-  - { id: m8, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o84, client: c3, at: 1.4s, f: write, key: z, value: 84 }
-  - { id: o85, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o86, client: c3, at: 1.4s, f: write, key: z, value: 86 }
-  - { id: o87, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o88, client: c1, at: 1.4s, f: write, key: "y", value: 88 }
-  - { id: o89, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o90, client: c3, at: 1.4s, f: write, key: "y", value: 90 }
-  - { id: o91, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o92, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o93, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o94, client: c2, at: 1.4s, f: read, key: z }
-  - { id: m9, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o95, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o96, client: c3, at: 1.4s, f: write, key: x, value: 96 }
-  - { id: o97, client: c2, at: 1.4s, f: write, key: z, value: 97 }
-  - { id: o98, client: c3, at: 1.4s, f: read, key: x }
-  - { id: o99, client: c1, at: 1.4s, f: write, key: z, value: 99 }
-  - { id: o100, client: c3, at: 1.4s, f: write, key: x, value: 100 }
-  - { id: m10, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o101, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o102, client: c1, at: 1.4s, f: write, key: x, value: 102 }
-  - { id: o103, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o104, client: c1, at: 1.4s, f: write, key: x, value: 104 }
-  - { id: o105, client: c1, at: 1.4s, f: write, key: z, value: 105 }
-  - { id: o106, client: c3, at: 1.4s, f: read, key: x }
-  - { id: o107, client: c1, at: 1.4s, f: read, key: x }
-  - { id: o108, client: c1, at: 1.4s, f: write, key: x, value: 108 }
-  - { id: o109, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o110, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o111, client: c1, at: 1.4s, f: write, key: "y", value: 111 }
-  - { id: o112, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o113, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o114, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o115, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o116, client: c2, at: 1.4s, f: read, key: x }
-  - { id: m11, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o117, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: m12, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o118, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o119, client: c1, at: 1.4s, f: write, key: x, value: 119 }
-  - { id: o120, client: c2, at: 1.4s, f: write, key: x, value: 120 }
-  - { id: o121, client: c3, at: 1.4s, f: write, key: "y", value: 121 }
-  - { id: o122, client: c1, at: 1.4s, f: read, key: x }
-  - { id: o123, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o124, client: c1, at: 1.4s, f: write, key: x, value: 124 }
-  - { id: o125, client: c3, at: 1.4s, f: write, key: x, value: 125 }
-  - { id: o126, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: m13, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o127, client: c1, at: 1.4s, f: write, key: x, value: 127 }
-  - { id: o128, client: c1, at: 1.4s, f: write, key: "y", value: 128 }
-  - { id: o129, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o130, client: c2, at: 1.4s, f: write, key: x, value: 130 }
-  - { id: o131, client: c3, at: 1.4s, f: write, key: "y", value: 131 }
-  - { id: o132, client: c3, at: 1.4s, f: write, key: z, value: 132 }
-  - { id: o133, client: c2, at: 1.4s, f: write, key: "y", value: 133 }
-  - { id: o134, client: c1, at: 1.4s, f: write, key: z, value: 134 }
-  - { id: o135, client: c2, at: 1.4s, f: write, key: z, value: 135 }
-  - { id: o136, client: c3, at: 1.4s, f: write, key: z, value: 136 }
-  - { id: o137, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o138, client: c3, at: 1.4s, f: write, key: x, value: 138 }
-  - { id: o139, client: c1, at: 1.4s, f: write, key: z, value: 139 }
-  - { id: o140, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o141, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o142, client: c2, at: 1.4s, f: write, key: "y", value: 142 }
-  - { id: m14, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o143, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o144, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o145, client: c2, at: 1.4s, f: write, key: x, value: 145 }
-  - { id: o146, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o147, client: c2, at: 1.4s, f: write, key: x, value: 147 }
-  - { id: o148, client: c3, at: 1.4s, f: write, key: x, value: 148 }
-  - { id: o149, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o150, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o151, client: c3, at: 1.4s, f: read, key: x }
-  - { id: o152, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o153, client: c2, at: 1.4s, f: write, key: x, value: 153 }
-  - { id: m15, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o154, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o155, client: c1, at: 1.4s, f: write, key: z, value: 155 }
-  - { id: o156, client: c1, at: 1.4s, f: write, key: z, value: 156 }
-  - { id: o157, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o158, client: c3, at: 1.4s, f: write, key: x, value: 158 }
-  - { id: o159, client: c2, at: 1.4s, f: write, key: z, value: 159 }
-  - { id: o160, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o161, client: c2, at: 1.4s, f: write, key: z, value: 161 }
-  - { id: o162, client: c2, at: 1.4s, f: write, key: x, value: 162 }
-  - { id: o163, client: c3, at: 1.4s, f: write, key: z, value: 163 }
-  - { id: m16, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o164, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o165, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o166, client: c2, at: 1.4s, f: write, key: x, value: 166 }
-  - { id: o167, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o168, client: c3, at: 1.4s, f: read, key: x }
-  - { id: o169, client: c2, at: 1.4s, f: read, key: z }
-  - { id: m17, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o170, client: c1, at: 1.4s, f: write, key: "y", value: 170 }
-  - { id: o171, client: c3, at: 1.4s, f: write, key: x, value: 171 }
-  - { id: o172, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o173, client: c1, at: 1.4s, f: read, key: x }
-  - { id: m18, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o174, client: c1, at: 1.4s, f: write, key: "y", value: 174 }
-  - { id: o175, client: c2, at: 1.4s, f: write, key: x, value: 175 }
-  - { id: o176, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o177, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o178, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o179, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o180, client: c2, at: 1.4s, f: write, key: "y", value: 180 }
-  - { id: o181, client: c1, at: 1.4s, f: read, key: x }
-  - { id: o182, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o183, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o184, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o185, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o186, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o187, client: c2, at: 1.4s, f: write, key: z, value: 187 }
-  - { id: o188, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o189, client: c3, at: 1.4s, f: write, key: z, value: 189 }
-  - { id: o190, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o191, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o192, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o193, client: c3, at: 1.4s, f: write, key: x, value: 193 }
-  - { id: o194, client: c3, at: 1.4s, f: write, key: "y", value: 194 }
-  - { id: o195, client: c3, at: 1.4s, f: write, key: x, value: 195 }
-  - { id: o196, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o197, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o198, client: c1, at: 1.4s, f: write, key: "y", value: 198 }
-  - { id: o199, client: c2, at: 1.4s, f: write, key: z, value: 199 }
-  - { id: o200, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o201, client: c2, at: 1.4s, f: write, key: "y", value: 201 }
-  - { id: o202, client: c3, at: 1.4s, f: write, key: "y", value: 202 }
-  - { id: o203, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o204, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o205, client: c3, at: 1.4s, f: write, key: x, value: 205 }
-  - { id: o206, client: c1, at: 1.4s, f: write, key: "y", value: 206 }
-  - { id: o207, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o208, client: c2, at: 1.4s, f: read, key: x }
-  - { id: m19, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o209, client: c1, at: 1.4s, f: write, key: "y", value: 209 }
-  - { id: o210, client: c1, at: 1.4s, f: write, key: z, value: 210 }
-  - { id: o211, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o212, client: c3, at: 1.4s, f: write, key: z, value: 212 }
-  - { id: o213, client: c1, at: 1.4s, f: write, key: "y", value: 213 }
-  - { id: o214, client: c3, at: 1.4s, f: write, key: x, value: 214 }
-  - { id: o215, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o216, client: c1, at: 1.4s, f: read, key: x }
-  - { id: o217, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o218, client: c1, at: 1.4s, f: read, key: x }
-  - { id: m20, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o219, client: c2, at: 1.4s, f: write, key: z, value: 219 }
-  - { id: o220, client: c2, at: 1.4s, f: write, key: "y", value: 220 }
-  - { id: m21, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o221, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o222, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o223, client: c3, at: 1.4s, f: write, key: "y", value: 223 }
-  - { id: o224, client: c3, at: 1.4s, f: write, key: "y", value: 224 }
-  - { id: o225, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o226, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o227, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o228, client: c1, at: 1.4s, f: write, key: "y", value: 228 }
-  - { id: o229, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o230, client: c3, at: 1.4s, f: write, key: x, value: 230 }
-  - { id: o231, client: c1, at: 1.4s, f: write, key: "y", value: 231 }
-  - { id: o232, client: c1, at: 1.4s, f: read, key: x }
-  - { id: m22, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o233, client: c3, at: 1.4s, f: read, key: x }
-  - { id: m23, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o234, client: c3, at: 1.4s, f: write, key: z, value: 234 }
-  - { id: o235, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o236, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o237, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o238, client: c1, at: 1.4s, f: write, key: "y", value: 238 }
-  - { id: o239, client: c3, at: 1.4s, f: write, key: z, value: 239 }
-  - { id: m24, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o240, client: c2, at: 1.4s, f: write, key: z, value: 240 }
-  - { id: o241, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o242, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o243, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o244, client: c3, at: 1.4s, f: write, key: z, value: 244 }
-  - { id: o245, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o246, client: c3, at: 1.4s, f: read, key: z }
-  - { id: m25, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o247, client: c1, at: 1.4s, f: write, key: z, value: 247 }
-  - { id: o248, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o249, client: c1, at: 1.4s, f: write, key: z, value: 249 }
-  - { id: o250, client: c2, at: 1.4s, f: write, key: z, value: 250 }
-  - { id: o251, client: c2, at: 1.4s, f: write, key: z, value: 251 }
-  - { id: o252, client: c2, at: 1.4s, f: write, key: z, value: 252 }
-  - { id: o253, client: c3, at: 1.4s, f: write, key: x, value: 253 }
-  - { id: o254, client: c1, at: 1.4s, f: write, key: "y", value: 254 }
-  - { id: o255, client: c3, at: 1.4s, f: write, key: "y", value: 255 }
-  - { id: m26, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o256, client: c3, at: 1.4s, f: write, key: "y", value: 256 }
-  - { id: o257, client: c2, at: 1.4s, f: write, key: x, value: 257 }
-  - { id: o258, client: c1, at: 1.4s, f: write, key: "y", value: 258 }
-  - { id: o259, client: c1, at: 1.4s, f: write, key: x, value: 259 }
-  - { id: o260, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o261, client: c1, at: 1.4s, f: write, key: z, value: 261 }
-  - { id: o262, client: c3, at: 1.4s, f: write, key: z, value: 262 }
-  - { id: o263, client: c1, at: 1.4s, f: read, key: z }
-  - { id: o264, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o265, client: c3, at: 1.4s, f: write, key: x, value: 265 }
-  - { id: m27, client: c3, at: 1.4s, f: migrate, maintenance: true }
-  - { id: m28, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o266, client: c1, at: 1.4s, f: read, key: x }
-  - { id: o267, client: c1, at: 1.4s, f: write, key: z, value: 267 }
-  - { id: o268, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o269, client: c1, at: 1.4s, f: write, key: "y", value: 269 }
-  - { id: o270, client: c2, at: 1.4s, f: write, key: x, value: 270 }
-  - { id: o271, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o272, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o273, client: c3, at: 1.4s, f: write, key: x, value: 273 }
-  - { id: o274, client: c1, at: 1.4s, f: write, key: x, value: 274 }
-  - { id: o275, client: c3, at: 1.4s, f: read, key: x }
-  - { id: m29, client: c2, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o276, client: c1, at: 1.4s, f: write, key: "y", value: 276 }
-  - { id: o277, client: c1, at: 1.4s, f: write, key: "y", value: 277 }
-  - { id: o278, client: c3, at: 1.4s, f: write, key: "y", value: 278 }
-  - { id: o279, client: c1, at: 1.4s, f: write, key: "y", value: 279 }
-  - { id: o280, client: c1, at: 1.4s, f: write, key: x, value: 280 }
-  - { id: m30, client: c1, at: 1.4s, f: migrate, maintenance: true }
-  - { id: o281, client: c1, at: 1.4s, f: write, key: "y", value: 281 }
-  - { id: o282, client: c1, at: 1.4s, f: write, key: "y", value: 282 }
-  - { id: o283, client: c1, at: 1.4s, f: write, key: x, value: 283 }
-  - { id: o284, client: c3, at: 1.4s, f: write, key: "y", value: 284 }
-  - { id: o285, client: c1, at: 1.4s, f: read, key: "y" }
-  - { id: o286, client: c2, at: 1.4s, f: read, key: x }
-  - { id: o287, client: c2, at: 1.4s, f: write, key: "y", value: 287 }
-  - { id: o288, client: c2, at: 1.4s, f: write, key: x, value: 288 }
-  - { id: o289, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o290, client: c1, at: 1.4s, f: write, key: "y", value: 290 }
-  - { id: o291, client: c2, at: 1.4s, f: read, key: "y" }
-  - { id: o292, client: c1, at: 1.4s, f: write, key: x, value: 292 }
-  - { id: o293, client: c3, at: 1.4s, f: write, key: z, value: 293 }
-  - { id: o294, client: c3, at: 1.4s, f: read, key: z }
-  - { id: o295, client: c1, at: 1.4s, f: write, key: x, value: 295 }
-  - { id: o296, client: c1, at: 1.4s, f: write, key: z, value: 296 }
-  - { id: o297, client: c3, at: 1.4s, f: read, key: "y" }
-  - { id: o298, client: c1, at: 1.4s, f: write, key: x, value: 298 }
-  - { id: o299, client: c2, at: 1.4s, f: read, key: z }
-  - { id: o300, client: c2, at: 1.4s, f: write, key: z, value: 300 }
+  - { id: o1, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o2, client: c2, at: 1.443035s, f: write, key: z, value: 2 }
+  - { id: o3, client: c1, at: 1.443035s, f: write, key: z, value: 3 }
+  - { id: o4, client: c2, at: 1.443035s, f: write, key: "y", value: 4 }
+  - { id: o5, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o6, client: c1, at: 1.443035s, f: write, key: z, value: 6 }
+  - { id: o7, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: o8, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o9, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: o10, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: m1, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o11, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o12, client: c2, at: 1.443035s, f: write, key: "y", value: 12 }
+  - { id: o13, client: c2, at: 1.443035s, f: write, key: "y", value: 13 }
+  - { id: o14, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o15, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o16, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o17, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o18, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o19, client: c1, at: 1.443035s, f: write, key: z, value: 19 }
+  - { id: o20, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o21, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: o22, client: c1, at: 1.443035s, f: write, key: x, value: 22 }
+  - { id: o23, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o24, client: c1, at: 1.443035s, f: write, key: x, value: 24 }
+  - { id: o25, client: c2, at: 1.443035s, f: write, key: "y", value: 25 }
+  - { id: o26, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o27, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o28, client: c2, at: 1.443035s, f: write, key: x, value: 28 }
+  - { id: o29, client: c3, at: 1.443035s, f: write, key: "y", value: 29 }
+  - { id: o30, client: c1, at: 1.443035s, f: write, key: z, value: 30 }
+  - { id: o31, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o32, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o33, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: o34, client: c3, at: 1.443035s, f: write, key: "y", value: 34 }
+  - { id: o35, client: c1, at: 1.443035s, f: write, key: z, value: 35 }
+  - { id: o36, client: c1, at: 1.443035s, f: write, key: x, value: 36 }
+  - { id: o37, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o38, client: c2, at: 1.443035s, f: write, key: "y", value: 38 }
+  - { id: o39, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o40, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: m2, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o41, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: o42, client: c1, at: 1.443035s, f: write, key: x, value: 42 }
+  - { id: o43, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o44, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o45, client: c2, at: 1.443035s, f: write, key: "y", value: 45 }
+  - { id: o46, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: m3, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o47, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o48, client: c2, at: 1.443035s, f: write, key: z, value: 48 }
+  - { id: o49, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o50, client: c3, at: 1.443035s, f: write, key: "y", value: 50 }
+  - { id: o51, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o52, client: c2, at: 1.443035s, f: write, key: "y", value: 52 }
+  - { id: o53, client: c2, at: 1.443035s, f: write, key: "y", value: 53 }
+  - { id: o54, client: c2, at: 1.443035s, f: write, key: "y", value: 54 }
+  - { id: o55, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o56, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o57, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o58, client: c1, at: 1.443035s, f: write, key: z, value: 58 }
+  - { id: o59, client: c2, at: 1.443035s, f: write, key: "y", value: 59 }
+  - { id: o60, client: c1, at: 1.443035s, f: write, key: x, value: 60 }
+  - { id: o61, client: c2, at: 1.443035s, f: write, key: "y", value: 61 }
+  - { id: o62, client: c2, at: 1.443035s, f: write, key: x, value: 62 }
+  - { id: o63, client: c1, at: 1.443035s, f: write, key: x, value: 63 }
+  - { id: m4, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o64, client: c2, at: 1.443035s, f: write, key: x, value: 64 }
+  - { id: m5, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o65, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o66, client: c2, at: 1.443035s, f: write, key: x, value: 66 }
+  - { id: o67, client: c1, at: 1.443035s, f: write, key: z, value: 67 }
+  - { id: o68, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o69, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o70, client: c2, at: 1.443035s, f: write, key: x, value: 70 }
+  - { id: o71, client: c1, at: 1.443035s, f: write, key: z, value: 71 }
+  - { id: o72, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o73, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o74, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: m6, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o75, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o76, client: c3, at: 1.443035s, f: write, key: "y", value: 76 }
+  - { id: o77, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o78, client: c2, at: 1.443035s, f: write, key: "y", value: 78 }
+  - { id: o79, client: c2, at: 1.443035s, f: write, key: z, value: 79 }
+  - { id: m7, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o80, client: c1, at: 1.443035s, f: write, key: x, value: 80 }
+  - { id: o81, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o82, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o83, client: c2, at: 1.443035s, f: write, key: z, value: 83 }
+  - { id: m8, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o84, client: c3, at: 1.443035s, f: write, key: z, value: 84 }
+  - { id: o85, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o86, client: c3, at: 1.443035s, f: write, key: z, value: 86 }
+  - { id: o87, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o88, client: c1, at: 1.443035s, f: write, key: "y", value: 88 }
+  - { id: o89, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o90, client: c3, at: 1.443035s, f: write, key: "y", value: 90 }
+  - { id: o91, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o92, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o93, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o94, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: m9, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o95, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o96, client: c3, at: 1.443035s, f: write, key: x, value: 96 }
+  - { id: o97, client: c2, at: 1.443035s, f: write, key: z, value: 97 }
+  - { id: o98, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: o99, client: c1, at: 1.443035s, f: write, key: z, value: 99 }
+  - { id: o100, client: c3, at: 1.443035s, f: write, key: x, value: 100 }
+  - { id: m10, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o101, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o102, client: c1, at: 1.443035s, f: write, key: x, value: 102 }
+  - { id: o103, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o104, client: c1, at: 1.443035s, f: write, key: x, value: 104 }
+  - { id: o105, client: c1, at: 1.443035s, f: write, key: z, value: 105 }
+  - { id: o106, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: o107, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: o108, client: c1, at: 1.443035s, f: write, key: x, value: 108 }
+  - { id: o109, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o110, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o111, client: c1, at: 1.443035s, f: write, key: "y", value: 111 }
+  - { id: o112, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o113, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o114, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o115, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o116, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: m11, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o117, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: m12, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o118, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o119, client: c1, at: 1.443035s, f: write, key: x, value: 119 }
+  - { id: o120, client: c2, at: 1.443035s, f: write, key: x, value: 120 }
+  - { id: o121, client: c3, at: 1.443035s, f: write, key: "y", value: 121 }
+  - { id: o122, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: o123, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o124, client: c1, at: 1.443035s, f: write, key: x, value: 124 }
+  - { id: o125, client: c3, at: 1.443035s, f: write, key: x, value: 125 }
+  - { id: o126, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: m13, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o127, client: c1, at: 1.443035s, f: write, key: x, value: 127 }
+  - { id: o128, client: c1, at: 1.443035s, f: write, key: "y", value: 128 }
+  - { id: o129, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o130, client: c2, at: 1.443035s, f: write, key: x, value: 130 }
+  - { id: o131, client: c3, at: 1.443035s, f: write, key: "y", value: 131 }
+  - { id: o132, client: c3, at: 1.443035s, f: write, key: z, value: 132 }
+  - { id: o133, client: c2, at: 1.443035s, f: write, key: "y", value: 133 }
+  - { id: o134, client: c1, at: 1.443035s, f: write, key: z, value: 134 }
+  - { id: o135, client: c2, at: 1.443035s, f: write, key: z, value: 135 }
+  - { id: o136, client: c3, at: 1.443035s, f: write, key: z, value: 136 }
+  - { id: o137, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o138, client: c3, at: 1.443035s, f: write, key: x, value: 138 }
+  - { id: o139, client: c1, at: 1.443035s, f: write, key: z, value: 139 }
+  - { id: o140, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o141, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o142, client: c2, at: 1.443035s, f: write, key: "y", value: 142 }
+  - { id: m14, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o143, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o144, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o145, client: c2, at: 1.443035s, f: write, key: x, value: 145 }
+  - { id: o146, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o147, client: c2, at: 1.443035s, f: write, key: x, value: 147 }
+  - { id: o148, client: c3, at: 1.443035s, f: write, key: x, value: 148 }
+  - { id: o149, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o150, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o151, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: o152, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o153, client: c2, at: 1.443035s, f: write, key: x, value: 153 }
+  - { id: m15, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o154, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o155, client: c1, at: 1.443035s, f: write, key: z, value: 155 }
+  - { id: o156, client: c1, at: 1.443035s, f: write, key: z, value: 156 }
+  - { id: o157, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o158, client: c3, at: 1.443035s, f: write, key: x, value: 158 }
+  - { id: o159, client: c2, at: 1.443035s, f: write, key: z, value: 159 }
+  - { id: o160, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o161, client: c2, at: 1.443035s, f: write, key: z, value: 161 }
+  - { id: o162, client: c2, at: 1.443035s, f: write, key: x, value: 162 }
+  - { id: o163, client: c3, at: 1.443035s, f: write, key: z, value: 163 }
+  - { id: m16, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o164, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o165, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o166, client: c2, at: 1.443035s, f: write, key: x, value: 166 }
+  - { id: o167, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o168, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: o169, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: m17, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o170, client: c1, at: 1.443035s, f: write, key: "y", value: 170 }
+  - { id: o171, client: c3, at: 1.443035s, f: write, key: x, value: 171 }
+  - { id: o172, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o173, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: m18, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o174, client: c1, at: 1.443035s, f: write, key: "y", value: 174 }
+  - { id: o175, client: c2, at: 1.443035s, f: write, key: x, value: 175 }
+  - { id: o176, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o177, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o178, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o179, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o180, client: c2, at: 1.443035s, f: write, key: "y", value: 180 }
+  - { id: o181, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: o182, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o183, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o184, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o185, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o186, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o187, client: c2, at: 1.443035s, f: write, key: z, value: 187 }
+  - { id: o188, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o189, client: c3, at: 1.443035s, f: write, key: z, value: 189 }
+  - { id: o190, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o191, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o192, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o193, client: c3, at: 1.443035s, f: write, key: x, value: 193 }
+  - { id: o194, client: c3, at: 1.443035s, f: write, key: "y", value: 194 }
+  - { id: o195, client: c3, at: 1.443035s, f: write, key: x, value: 195 }
+  - { id: o196, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o197, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o198, client: c1, at: 1.443035s, f: write, key: "y", value: 198 }
+  - { id: o199, client: c2, at: 1.443035s, f: write, key: z, value: 199 }
+  - { id: o200, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o201, client: c2, at: 1.443035s, f: write, key: "y", value: 201 }
+  - { id: o202, client: c3, at: 1.443035s, f: write, key: "y", value: 202 }
+  - { id: o203, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o204, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o205, client: c3, at: 1.443035s, f: write, key: x, value: 205 }
+  - { id: o206, client: c1, at: 1.443035s, f: write, key: "y", value: 206 }
+  - { id: o207, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o208, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: m19, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o209, client: c1, at: 1.443035s, f: write, key: "y", value: 209 }
+  - { id: o210, client: c1, at: 1.443035s, f: write, key: z, value: 210 }
+  - { id: o211, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o212, client: c3, at: 1.443035s, f: write, key: z, value: 212 }
+  - { id: o213, client: c1, at: 1.443035s, f: write, key: "y", value: 213 }
+  - { id: o214, client: c3, at: 1.443035s, f: write, key: x, value: 214 }
+  - { id: o215, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o216, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: o217, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o218, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: m20, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o219, client: c2, at: 1.443035s, f: write, key: z, value: 219 }
+  - { id: o220, client: c2, at: 1.443035s, f: write, key: "y", value: 220 }
+  - { id: m21, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o221, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o222, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o223, client: c3, at: 1.443035s, f: write, key: "y", value: 223 }
+  - { id: o224, client: c3, at: 1.443035s, f: write, key: "y", value: 224 }
+  - { id: o225, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o226, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o227, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o228, client: c1, at: 1.443035s, f: write, key: "y", value: 228 }
+  - { id: o229, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o230, client: c3, at: 1.443035s, f: write, key: x, value: 230 }
+  - { id: o231, client: c1, at: 1.443035s, f: write, key: "y", value: 231 }
+  - { id: o232, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: m22, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o233, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: m23, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o234, client: c3, at: 1.443035s, f: write, key: z, value: 234 }
+  - { id: o235, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o236, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o237, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o238, client: c1, at: 1.443035s, f: write, key: "y", value: 238 }
+  - { id: o239, client: c3, at: 1.443035s, f: write, key: z, value: 239 }
+  - { id: m24, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o240, client: c2, at: 1.443035s, f: write, key: z, value: 240 }
+  - { id: o241, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o242, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o243, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o244, client: c3, at: 1.443035s, f: write, key: z, value: 244 }
+  - { id: o245, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o246, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: m25, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o247, client: c1, at: 1.443035s, f: write, key: z, value: 247 }
+  - { id: o248, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o249, client: c1, at: 1.443035s, f: write, key: z, value: 249 }
+  - { id: o250, client: c2, at: 1.443035s, f: write, key: z, value: 250 }
+  - { id: o251, client: c2, at: 1.443035s, f: write, key: z, value: 251 }
+  - { id: o252, client: c2, at: 1.443035s, f: write, key: z, value: 252 }
+  - { id: o253, client: c3, at: 1.443035s, f: write, key: x, value: 253 }
+  - { id: o254, client: c1, at: 1.443035s, f: write, key: "y", value: 254 }
+  - { id: o255, client: c3, at: 1.443035s, f: write, key: "y", value: 255 }
+  - { id: m26, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o256, client: c3, at: 1.443035s, f: write, key: "y", value: 256 }
+  - { id: o257, client: c2, at: 1.443035s, f: write, key: x, value: 257 }
+  - { id: o258, client: c1, at: 1.443035s, f: write, key: "y", value: 258 }
+  - { id: o259, client: c1, at: 1.443035s, f: write, key: x, value: 259 }
+  - { id: o260, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o261, client: c1, at: 1.443035s, f: write, key: z, value: 261 }
+  - { id: o262, client: c3, at: 1.443035s, f: write, key: z, value: 262 }
+  - { id: o263, client: c1, at: 1.443035s, f: read, key: z }
+  - { id: o264, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o265, client: c3, at: 1.443035s, f: write, key: x, value: 265 }
+  - { id: m27, client: c3, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: m28, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o266, client: c1, at: 1.443035s, f: read, key: x }
+  - { id: o267, client: c1, at: 1.443035s, f: write, key: z, value: 267 }
+  - { id: o268, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o269, client: c1, at: 1.443035s, f: write, key: "y", value: 269 }
+  - { id: o270, client: c2, at: 1.443035s, f: write, key: x, value: 270 }
+  - { id: o271, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o272, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o273, client: c3, at: 1.443035s, f: write, key: x, value: 273 }
+  - { id: o274, client: c1, at: 1.443035s, f: write, key: x, value: 274 }
+  - { id: o275, client: c3, at: 1.443035s, f: read, key: x }
+  - { id: m29, client: c2, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o276, client: c1, at: 1.443035s, f: write, key: "y", value: 276 }
+  - { id: o277, client: c1, at: 1.443035s, f: write, key: "y", value: 277 }
+  - { id: o278, client: c3, at: 1.443035s, f: write, key: "y", value: 278 }
+  - { id: o279, client: c1, at: 1.443035s, f: write, key: "y", value: 279 }
+  - { id: o280, client: c1, at: 1.443035s, f: write, key: x, value: 280 }
+  - { id: m30, client: c1, at: 1.443035s, f: migrate, maintenance: true }
+  - { id: o281, client: c1, at: 1.443035s, f: write, key: "y", value: 281 }
+  - { id: o282, client: c1, at: 1.443035s, f: write, key: "y", value: 282 }
+  - { id: o283, client: c1, at: 1.443035s, f: write, key: x, value: 283 }
+  - { id: o284, client: c3, at: 1.443035s, f: write, key: "y", value: 284 }
+  - { id: o285, client: c1, at: 1.443035s, f: read, key: "y" }
+  - { id: o286, client: c2, at: 1.443035s, f: read, key: x }
+  - { id: o287, client: c2, at: 1.443035s, f: write, key: "y", value: 287 }
+  - { id: o288, client: c2, at: 1.443035s, f: write, key: x, value: 288 }
+  - { id: o289, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o290, client: c1, at: 1.443035s, f: write, key: "y", value: 290 }
+  - { id: o291, client: c2, at: 1.443035s, f: read, key: "y" }
+  - { id: o292, client: c1, at: 1.443035s, f: write, key: x, value: 292 }
+  - { id: o293, client: c3, at: 1.443035s, f: write, key: z, value: 293 }
+  - { id: o294, client: c3, at: 1.443035s, f: read, key: z }
+  - { id: o295, client: c1, at: 1.443035s, f: write, key: x, value: 295 }
+  - { id: o296, client: c1, at: 1.443035s, f: write, key: z, value: 296 }
+  - { id: o297, client: c3, at: 1.443035s, f: read, key: "y" }
+  - { id: o298, client: c1, at: 1.443035s, f: write, key: x, value: 298 }
+  - { id: o299, client: c2, at: 1.443035s, f: read, key: z }
+  - { id: o300, client: c2, at: 1.443035s, f: write, key: z, value: 300 }
