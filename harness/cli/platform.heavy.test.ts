@@ -42,6 +42,14 @@ check: [linearizable]
     });
 });
 
+it("confirms a fix in the report folder only on the platform that found the bug", async () => {
+  const [file, failure] = ["reports/stale-1/counterexample.yaml", join(folder, "reports/stale-1/failure.json")];
+  writeFileSync(join(folder, file), readFileSync(join(folder, file), "utf8").replace("mutant: local-reads\n", ""));
+  expect((await type(folder, "replay", file)).status).toBe(3);
+  writeFileSync(failure, readFileSync(failure, "utf8").replace("riscv64", process.arch));
+  expect(await type(folder, "replay", file)).toMatchObject({ status: 0, out: expect.stringContaining("valid") });
+});
+
 it("shows the lines of a file with CRLF without their ends", () => {
   writeFileSync(join(folder, "crlf.ts"), "a\r\nb\r\n");
   expect(sourceLines(`${join(folder, "crlf.ts")}:1`)?.lines).toEqual(["a", "b", ""]);

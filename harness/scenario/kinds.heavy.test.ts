@@ -337,6 +337,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines(...explicit, "violated: [a]"),
     lines(...explicit, "violated: 5"),
   ],
+  "found-in": [
+    lines(...explicit, "found-in: { file: a.yaml, case: b }"),
+    lines("found-in: { file: a.yaml }"),
+    lines(...explicit, "found-in: a.yaml"),
+    lines(...explicit, "found-in: { case: b }"),
+  ],
   "health-checks": [
     lines(...explicit, "health-checks: throughout"),
     lines("health-checks: throughout"),
@@ -622,6 +628,10 @@ test("every key of a file", () => {
       3:1: violated: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:11: violated: expected text such as linearizable, found a list.
       6:11: violated: expected text such as linearizable, found the number 5.
+    found-in
+      3:1: found-in: only an explicit scenario has this key; add "format: 12", or remove the key.
+      6:11: found-in: expected a map such as { file: scenarios/raft.yaml }, found the text "a.yaml".
+      6:1: found-in.file: missing; expected text.
     health-checks
       3:1: health-checks: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:16: health-checks: expected one of at-start, throughout, found the text "always".

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { recordedSeedsSchema } from "./evidence.ts";
-import { occurrencesIn, recordSeeds, SeedComparison, signPValue } from "./recorded-seeds.ts";
+import { occurrencesIn, recordSeeds, SeedComparison, signPValue, supportsDoubt } from "./recorded-seeds.ts";
 
 const range = { baseSeed: 1, runs: 300 };
 const seeds = (from: number, count: number): number[] => Array.from({ length: count }, (_, i) => from + i);
@@ -25,6 +25,16 @@ it("doubts seeds that have got worse beyond chance, or while the timing is stead
   expect(new SeedComparison(finding(seeds(2, 21), retimed), [recorded], range, { timing: "shifted" }).isSuspect).toBe(false);
   const fourMore = compare(finding(seeds(1, 24), retimed));
   expect([fourMore.worseSeeds(), fourMore.isSuspect]).toEqual([undefined, true]);
+});
+
+it("keeps a doubt on weaker evidence than raises one", () => {
+  expect(signPValue(25, 8)).toBeGreaterThan(0.002);
+  expect([supportsDoubt(25, 8), supportsDoubt(5, 0), supportsDoubt(4, 0), supportsDoubt(12, 10)]).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ]);
 });
 
 it("blames timing for one more seed if another finding has lost one", () => {

@@ -14,6 +14,8 @@ import type { Occurrence, RecordedSeeds, SampledFinding, SeedDoubt, SeedRange } 
 const maxListed = 5_000;
 /** Chance explains a difference unless its probability is below this. It is low because a scenario has many comparisons. */
 const significance = 0.002;
+/** A difference whose probability is below this is enough to keep a doubt from being cleared. */
+const support = 0.05;
 /** Further seeds may confirm a difference whose probability is below this. */
 const suspicion = 0.3;
 /** The seeds that have got worse must be more than this many times those that have got better. */
@@ -251,8 +253,8 @@ const sizeOf = ({ only, earlier }: Changes): number => only.length + earlier.len
 
 const pValueOf = (worse: number, better: number): number => (worse > imbalance * better ? signPValue(worse, better) : 1);
 
-/** Whether the sign test rules out chance for these numbers of seeds. */
-export const isBeyondChance = (worse: number, better: number): boolean => pValueOf(worse, better) < significance;
+/** Whether the sign test supports a doubt that other evidence has already raised. */
+export const supportsDoubt = (worse: number, better: number): boolean => pValueOf(worse, better) < support;
 
 /** Applies the sign test to the failing seeds, with and without their times. The result is empty unless far more have got worse. */
 function worseningOf(subject: string, before: Occurrences, now: Occurrences): Worsening[] {

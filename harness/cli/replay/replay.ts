@@ -35,7 +35,7 @@ import {
   workloadOf,
 } from "../../scenario/index.ts";
 import { failureRecordSchema } from "../../scenario/saved-runs.ts";
-import { isFromOtherEdition } from "../../scenario/stored/edition.ts";
+import { edition, isFromOtherEdition } from "../../scenario/stored/edition.ts";
 import { isLate, parseMutation } from "../../sim/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
@@ -138,6 +138,13 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
   if (mutation === undefined) return scenario;
   if (parseMutation(mutation) === undefined) throw new UsageError(`--mutation ${mutation}: ${mutationExpected}`, "mutation-id");
   return { ...scenario, mutation };
+}
+
+/** Whether the plan of a counterexample passes, and only a change of the user's code can explain that. */
+function isFixed({ scenario, bare, changed }: SearchedReplay, earlier: RecordedDigest | undefined): boolean {
+  if (earlier === undefined || earlier.digest === bare.digest || bare.verdict !== "valid") return false;
+  const hasSameInputs = changed === undefined && (bare.inputs === undefined || scenario.inputs !== undefined);
+  return scenario.edition === edition && hasSameInputs && platformHint(earlier.failure) === "";
 }
 
 /** Saves the violation of a replayed run as the regression `name`. */
@@ -272,7 +279,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     }
     // The moment at which the memory runs out depends on the machine, and a nondeterministic run has no fixed digest.
     const isExplained = (isOld || (changed !== undefined && violation !== undefined)) && earlier?.digest !== bare.digest;
-    const recorded = ["out-of-memory", "determinism"].includes(violation?.check ?? "") || isExplained ? undefined : earlier;
+    const isUnsteady = ["out-of-memory", "determinism"].includes(violation?.check ?? "");
+    const recorded = isUnsteady || isExplained || isFixed(replayed, earlier) ? undefined : earlier;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       const other = `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}`;
       if (changed !== undefined) {

@@ -16,10 +16,10 @@ function admits(range: string, major: number, minor: number): boolean {
   });
 }
 
-/** docs/internals/contributing.md says why the checkout needs this package in this version. It is not in the bundle. */
-const exceptions = ["@sqlite.org/sqlite-wasm"];
+/** docs/internals/contributing.md says why the checkout needs these packages in these versions. A user installs neither. */
+const exceptions = ["@sqlite.org/sqlite-wasm", "eventsource-parser"];
 
-it("every package in the lock file accepts the oldest supported Node.js, except SQLite's build", () => {
+it("every package in the lock file accepts the oldest supported Node.js, with the documented exceptions", () => {
   const [major, minor] = /(\d+)\.(\d+)/.exec(lock.packages[""].engines.node)!.slice(1).map(Number);
   const refusing = packages.filter(([, { engines }]) => !admits(engines?.node ?? "*", major!, minor!));
   expect(refusing.map(([name, { dev }]) => [name, dev])).toEqual(exceptions.map((name) => [`node_modules/${name}`, true]));

@@ -22,8 +22,6 @@ function checkPage(whose: string, fields: PageRole): void {
   };
   const other = ["entry", "command"].find((field) => field in fields);
   if (other !== undefined) throw new BundleError(`${whose} has \`page\` and also \`${other}\`; remove one of them`);
-  if ("nodes" in fields)
-    throw new BundleError(`${whose} has \`page\` and also \`nodes\`; write \`profiles\` and \`tabs\` instead`);
   if (typeof page !== "string" || page === "" || /\.html?$/.test(page)) refuse("a script as `page`", page, 'page: "./page.ts"');
   for (const [field, count] of Object.entries({ profiles, tabs }))
     if (!Number.isInteger(count) || count < 1) refuse(`a whole number above 0 as \`${field}\``, count, `${field}: 2`);

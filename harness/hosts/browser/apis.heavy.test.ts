@@ -159,7 +159,7 @@ describe("one page", () => {
   it.each([
     [{ tabs: 0 }, "expected a whole number above 0 as `tabs`, found 0"],
     [{ profiles: 11, tabs: 10 }, "at most 100 tabs in all, found 110"],
-    [{ nodes: 2 }, "write `profiles` and `tabs` instead"],
+    [{ nodes: 2 }, "the unknown field `nodes`; expected one of page, profiles, tabs"],
     [{ url: "/app" }, "expected an http or https URL"],
     [{ page: "./index.html" }, "expected a script as `page`"],
     [{ page: "./other.js" }, "there is no such file"],

@@ -43,7 +43,7 @@ export const formatRows: readonly FormatRow[] = [
   { upTo: 9, defaults: ({ world }) => (world?.nodeJsRoles?.length ? { "start-offsets": {} } : {}) },
   { upTo: 9, changes: withAutoscaledPods },
   { upTo: 11, defaults: choicesOfSeed },
-  { upTo: 11, defaults: ({ text }) => ({ violated: /^\ufeff?# (.+?) (?:is|was) violated: /.exec(text)?.[1] }) },
+  { upTo: 11, defaults: ({ text }) => ({ violated: /^\ufeff?# (.+?) (?:is|was) violated: /m.exec(text)?.[1] }) },
 ];
 
 const ifLinuxServers = ({ world }: OldRun, keys: Keys): Keys => (world?.hasCompleteServers === true ? keys : {});

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { faults } from "../../faults/index.ts";
 import { workloads } from "../../workloads/index.ts";
@@ -13,6 +14,7 @@ import { formatScenario } from "../text/fmt.ts";
 import { writeExplicit } from "../text/write.ts";
 import { edition, withViolatedCheck } from "./edition.ts";
 import { migrate } from "./migrate.ts";
+import { findOldSpellings } from "./spellings.ts";
 
 const catalogue = { protocols, workloads, faults };
 const raft = "protocol: raft\nworkload: { register: { operations: 4, within: 2s } }\n";
@@ -31,6 +33,11 @@ cases:
   again: { faults: [*nap] }
 matrix: { mutant: [seed-article, none] }
 `;
+
+  it("of a mutant apply to each protocol that shares it", () => {
+    const text = "protocol: load-balancer-on-streams\nmutant: seed-article\n";
+    expect(findOldSpellings(parse(text)).edits).toEqual([{ path: ["mutant"], value: "never-counts-down" }]);
+  });
 
   it("load as the current ones, and cases keep their names", () => {
     const scenarios = loadAll(old);
@@ -143,6 +150,7 @@ describe("an explicit scenario of an earlier format", () => {
       expect(load(one)).toMatchObject({ violated: "election safety", explicit: { plan: { ending: "requests-first" } } });
       expect(load(one).edition).toBeUndefined();
     }
+    expect(load(`# Copyright\n${text}`).violated).toBe("election safety");
     expect(load(text.replace(/^#.*/, "# by hand")).violated).toBeUndefined();
   });
 });

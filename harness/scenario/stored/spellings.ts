@@ -10,12 +10,14 @@ const scenarioKeys: Renames = { promises: "invariants" };
 const faultWords: Renames = { "delay-goroutine": "delay-thread" };
 const faultOptions: Renames = { "back-after": "for" };
 const strategies: Renames = { failovers: "reactive", "rolling-outages": "reactive", recovery: "reactive" };
+const loadBalancerMutants: Renames = {
+  "seed-article": "never-counts-down",
+  "seed-article-2": "ring-ignores-deaths",
+  "seed-article-3": "stays-with-the-dead",
+};
 const mutantsByProtocol: Readonly<Record<string, Renames>> = {
-  "load-balancer": {
-    "seed-article": "never-counts-down",
-    "seed-article-2": "ring-ignores-deaths",
-    "seed-article-3": "stays-with-the-dead",
-  },
+  "load-balancer": loadBalancerMutants,
+  "load-balancer-on-streams": loadBalancerMutants,
   "lock-redis": { "seed-article": "setnx-expire-del" },
   "lock-ticket": { "seed-article": "keeps-one-number" },
   "lock-token": { "seed-article": "token-never-expires" },
