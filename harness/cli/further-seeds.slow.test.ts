@@ -31,7 +31,7 @@ function commit(changes: string[]): void {
       if (${has("loses")} && (luck[1] < 30 || ${has("always")}) && writes === 2) return null;
       if (${has("loses another")} && luck[2] < 15 && writes === 3) return null;
       ctx.disk.write(key, value);
-      if (!(${has("rarely syncs")} && luck[3] < 6)) ctx.disk.sync();
+      if (!(${has("rarely syncs")} && [4, 5].includes(luck[3]))) ctx.disk.sync();
       return null;
     }
     return {

@@ -75,6 +75,7 @@ describe("the package", () => {
       "harness/hosts/common/maelstrom/node.js",
       "harness/protocol/calls.js",
       "harness/protocol/edits.js",
+      "harness/text/credential-names.js",
       "harness/text/issued-secrets.js",
       "harness/text/suggest.js",
       "harness/check/servers/requests.js",

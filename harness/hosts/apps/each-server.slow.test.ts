@@ -46,7 +46,7 @@ for (const [name, fields] of Object.entries(clients))
   );
 
 const workload = "workload: { register: { operations: 24, within: 1s, mix: { read: 3, write: 1 } } }";
-const kill = "faults: [{ kill: api2, at: 1500ms, for: 10ms }]";
+const kill = "faults: [{ kill: api2, between: handlers, at: 1500ms, for: 10ms }]";
 let written = 0;
 
 function scenario(app: keyof typeof clients, ...lines: string[]): string {
