@@ -11,7 +11,7 @@ import { raceFileName } from "./words/names.ts";
 export const checksumsName = ".checksums";
 
 /** The files of a report that users work on. */
-const editable = ["counterexample.yaml", raceFileName, "story.txt"];
+const editable = ["counterexample.yaml", "fails.yaml", raceFileName, "story.txt"];
 
 /** A line for each editable file of the folder. Git may convert the line ends of a report that is committed. */
 function checksumLines(folder: string): string[] {

@@ -53,6 +53,18 @@ describe("seedquake threshold", () => {
     expect(drawn.out).toContain("no-lost-write is violated");
   });
 
+  it("replaces its failing scenario unless that was edited", async () => {
+    const args = ["threshold", nap, "--case", "bare", "--over", "nap", "--precision", "2s", "--workers", "1"];
+    const report = join(folder, "reports", "threshold-nap.bare-nap.for");
+    await seedquake(...args);
+    expect(existsSync(`${report}.2`)).toBe(false);
+    writeFileSync(join(report, "fails.yaml"), "# mine\n");
+    await seedquake(...args);
+    expect(readFileSync(join(report, "fails.yaml"), "utf8")).toBe("# mine\n");
+    expect(existsSync(join(`${report}.2`, "fails.yaml"))).toBe(true);
+    rmSync(report, { recursive: true });
+  });
+
   it("says so when there is none", async () => {
     const args = ["--over", "nap.for", "--from", "1s", "--to", "8s", "--runs", "3", "--workers", "1"];
     const { status, out } = await seedquake("threshold", nap, "--case", "fenced", ...args);

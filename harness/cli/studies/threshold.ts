@@ -4,6 +4,7 @@ import { Option } from "commander";
 import type { Campaign } from "../../campaign/campaign.ts";
 import { search } from "../../campaign/studies/threshold.ts";
 import { readText } from "../../project/load.ts";
+import { checksumsName, checksumsOf, mayBeEdited } from "../../report/edited-folders.ts";
 import { folderName, inFolder, reportedFailures } from "../../report/index.ts";
 import { replayOf } from "../../report/reported-run.ts";
 import {
@@ -38,6 +39,9 @@ import { exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { refuseExplicit } from "./find-scenario.ts";
 import { runStudy, type Study, type StudyFlags } from "./runner.ts";
+
+/** The scenario with the smallest value that fails. */
+const failingName = "fails.yaml";
 
 interface ThresholdFlags extends StudyFlags {
   readonly over: string;
@@ -78,6 +82,20 @@ Examples:
   addIsolationFlag(command);
 };
 
+/** The wanted folder, or one with a number appended if the user may have edited its failing scenario. */
+function uneditedFolder(wanted: string): string {
+  for (let i = 1; ; i++) {
+    const folder = folderToWrite(i === 1 ? wanted : `${wanted}.${i}`, ["threshold", "reports"]);
+    if (!mayBeEdited(folder)) return folder;
+    out(`note: ${folder} was kept, because it was edited or is from an earlier version`);
+  }
+}
+
+function writeFailing(folder: string, text: string): void {
+  writePage(inFolder(folder, failingName), text);
+  writePage(inFolder(folder, checksumsName), checksumsOf(folder));
+}
+
 async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
   const { file, catalogue, scenario: base } = await loadNamed(what, flags.case);
   refuseExplicit(base);
@@ -91,8 +109,8 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
 
   const runs = flags.runs ?? base.runs;
   const folder = `threshold-${folderName(base, flags.seed).replace(/-\d+$/, "")}-${amount.path.replace(/[^\w.-]+/g, "-")}`;
-  const reports = folderToWrite(inFolder(flags.out.replaceAll("\\", "/"), folder), ["threshold", "reports"]);
-  const written = inFolder(reports, "fails.yaml");
+  const reports = uneditedFolder(inFolder(flags.out.replaceAll("\\", "/"), folder));
+  const written = inFolder(reports, failingName);
   const at = (value: number): { readonly text: string; readonly scenario: Scenario } => {
     const varied = withAmount(parts, amount, value);
     const { case: _case, ...scenario } = loadScenario(varied, file, catalogue);
@@ -116,7 +134,7 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     const report: ThresholdReport = { scenario: fullName(base), amount, runs, baseSeed: flags.seed, threshold: found, tried };
     if (!found.found) return finish(report);
     const failing = at(found.fails);
-    writePage(written, failing.text);
+    writeFailing(reports, failing.text);
     const again = await study.campaign({ ...failing.scenario, file: written, name: folder }, { runs, bail: true });
     const how = setting(catalogue, reports, [again]);
     writeReports(reports, { campaigns: [again], baseSeed: flags.seed, interrupted: false }, how);
