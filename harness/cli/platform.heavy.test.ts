@@ -7,6 +7,7 @@ import { stripVTControlCharacters } from "node:util";
 import { afterAll, expect, it } from "vitest";
 import { environment, processOf, type } from "../dev/testing/command.ts";
 import { writeFiles } from "../hosts/nodejs/testing/project.ts";
+import { checksumsName, checksumsOf } from "../report/edited-folders.ts";
 import { platformHint, thisPlatform } from "./platform.ts";
 import { sourceLines } from "./source-lines.ts";
 import { measuredOn } from "./studies/measured.ts";
@@ -42,12 +43,18 @@ check: [linearizable]
     });
 });
 
-it("confirms a fix in the report folder only on the platform that found the bug", async () => {
-  const [file, failure] = ["reports/stale-1/counterexample.yaml", join(folder, "reports/stale-1/failure.json")];
-  writeFileSync(join(folder, file), readFileSync(join(folder, file), "utf8").replace("mutant: local-reads\n", ""));
+it("confirms a fix in the report folder, unless the plan was edited or is from another platform", async () => {
+  const [report, file] = [join(folder, "reports/stale-1"), "reports/stale-1/counterexample.yaml"];
+  const replaceIn = (path: string, from: string | RegExp, to: string) =>
+    writeFileSync(path, readFileSync(path, "utf8").replace(from, to));
+  replaceIn(join(report, "failure.json"), "riscv64", process.arch);
+  replaceIn(join(folder, file), "mutant: local-reads\n", "");
   expect((await type(folder, "replay", file)).status).toBe(3);
-  writeFileSync(failure, readFileSync(failure, "utf8").replace("riscv64", process.arch));
-  expect(await type(folder, "replay", file)).toMatchObject({ status: 0, out: expect.stringContaining("valid") });
+  // The correct protocol now stands for fixed code under an unchanged plan.
+  writeFileSync(join(report, checksumsName), checksumsOf(report));
+  expect(await type(folder, "replay", file)).toMatchObject({ status: 0, out: expect.stringContaining("this plan now passes") });
+  replaceIn(join(report, "failure.json"), /(?<="arch": ")\w+/, "riscv64");
+  expect((await type(folder, "replay", file)).status).toBe(3);
 });
 
 it("shows the lines of a file with CRLF without their ends", () => {

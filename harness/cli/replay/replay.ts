@@ -1,11 +1,13 @@
 /** seedquake replay: repeats one run with its trace and checks it like `run`. */
 
+import { dirname } from "node:path";
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
+import { mayBeEdited } from "../../report/edited-folders.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat, inFreeFolder } from "../../report/reported-run.ts";
 import { wordsOf } from "../../report/reporter.ts";
@@ -144,7 +146,8 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
 function isFixed({ scenario, bare, changed }: SearchedReplay, earlier: RecordedDigest | undefined): boolean {
   if (earlier === undefined || earlier.digest === bare.digest || bare.verdict !== "valid") return false;
   const hasSameInputs = changed === undefined && (bare.inputs === undefined || scenario.inputs !== undefined);
-  return scenario.edition === edition && hasSameInputs && platformHint(earlier.failure) === "";
+  const isAsSaved = scenario.edition === edition && !mayBeEdited(dirname(earlier.where));
+  return isAsSaved && hasSameInputs && platformHint(earlier.failure) === "";
 }
 
 /** Saves the violation of a replayed run as the regression `name`. */
@@ -280,7 +283,9 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     // The moment at which the memory runs out depends on the machine, and a nondeterministic run has no fixed digest.
     const isExplained = (isOld || (changed !== undefined && violation !== undefined)) && earlier?.digest !== bare.digest;
     const isUnsteady = ["out-of-memory", "determinism"].includes(violation?.check ?? "");
-    const recorded = isUnsteady || isExplained || isFixed(replayed, earlier) ? undefined : earlier;
+    const hasFix = isFixed(replayed, earlier);
+    if (hasFix) out("note: your code has changed, and this plan now passes; to test other timing too, run its scenario");
+    const recorded = isUnsteady || isExplained || hasFix ? undefined : earlier;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       const other = `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}`;
       if (changed !== undefined) {

@@ -43,8 +43,18 @@ export const formatRows: readonly FormatRow[] = [
   { upTo: 9, defaults: ({ world }) => (world?.nodeJsRoles?.length ? { "start-offsets": {} } : {}) },
   { upTo: 9, changes: withAutoscaledPods },
   { upTo: 11, defaults: choicesOfSeed },
-  { upTo: 11, defaults: ({ text }) => ({ violated: /^\ufeff?# (.+?) (?:is|was) violated: /m.exec(text)?.[1] }) },
+  { upTo: 11, defaults: ({ text }) => ({ violated: checkInComment(text) }) },
 ];
+
+/** The check that the comment of a saved failure names. That comment was the last before the keys, and users add theirs above it. */
+function checkInComment(text: string): string | undefined {
+  const lines = text.replace(/^\ufeff/, "").split("\n");
+  const firstKey = lines.findIndex((line) => !/^\s*(?:#|---|$)/.test(line));
+  return lines
+    .slice(0, firstKey)
+    .flatMap((line) => /^# (.+?) (?:is|was) violated: /.exec(line)?.[1] ?? [])
+    .at(-1);
+}
 
 const ifLinuxServers = ({ world }: OldRun, keys: Keys): Keys => (world?.hasCompleteServers === true ? keys : {});
 

@@ -150,7 +150,9 @@ describe("an explicit scenario of an earlier format", () => {
       expect(load(one)).toMatchObject({ violated: "election safety", explicit: { plan: { ending: "requests-first" } } });
       expect(load(one).edition).toBeUndefined();
     }
-    expect(load(`# Copyright\n${text}`).violated).toBe("election safety");
+    expect(load(`# Copyright\r\n\r\n# Our SLA was violated: twice\n${text}# It is violated: too\n`).violated).toBe(
+      "election safety",
+    );
     expect(load(text.replace(/^#.*/, "# by hand")).violated).toBeUndefined();
   });
 });
