@@ -44,7 +44,10 @@ export function variableNameFor(name: string): string {
 export function kindOfName(name: string): "credential" | "key" | "data-key" | undefined {
   // In capitals, this is the shell's working directory.
   if (name === "pwd" || name === "Pwd") return "credential";
-  const plain = variableNameFor(name).replace(/(?:_?\d+|_VALUE|_(?:OLD|NEW|TEST|LIVE|DEV|PROD|HEX|BASE64|B64|PEM|JSON))$/, "");
+  const plain = variableNameFor(name).replace(
+    /(?:(?:_V|_)?\d+|_VALUE|_(?:OLD|NEW|TEST|LIVE|DEV|PROD|HEX|BASE64|B64|PEM|JSON))$/,
+    "",
+  );
   if (otherThing.test(plain)) return undefined;
   if (credentialEnding.test(plain) || (credentialWord.test(plain) && !describingEnding.test(plain))) return "credential";
   if (!/KEYS?$/.test(plain)) return undefined;

@@ -89,3 +89,8 @@ it("takes no ordinary text of an app file for a credential", () => {
     'fetch(url, { credentials: "same-origin" }); const STOCK_KEY = "warehouse:north", session = "checkout", id = "k3x9q7w2z8";';
   expect(generatedCredentialsInCode(code)).toEqual([]);
 });
+
+it("knows a name with a version, and takes no name of a header for a credential", () => {
+  expect(namesCredential("PAY_KEY_V2")).toBe(true);
+  expect(generatedCredentialsInCode('const forwarded = ["authorization", "x-correlation-id"];')).toEqual([]);
+});

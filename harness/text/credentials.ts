@@ -122,7 +122,8 @@ export function generatedCredentialsInCode(text: string): Variables[] {
       const before = text.slice(Math.max(0, index - 100), index).replace(/: *string\b/, "");
       const name = /(?<![\w-])([\w-]+)["'`\]]{0,2}\s*(?:[:=,]|\?\?|\|\|)\s*$/.exec(before)?.[1] ?? "";
       const isLikely =
-        looksGenerated(literal) || (kindOfName(name) === "credential" && literal.length >= 12 && /[\d-]/.test(literal));
+        looksGenerated(literal) ||
+        (kindOfName(name) === "credential" && literal.length >= 12 && /[\d-]/.test(literal) && !/^x-[a-z-]+$/.test(literal));
       const isWhole = isLikely && !/^--|\$\{/.test(literal) && isCredential(name, literal);
       return isWhole ? [[variableNameFor(name), literal]] : foundIn(literal);
     },

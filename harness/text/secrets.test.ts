@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Secrets, withNames } from "./secrets.ts";
+import { printedSettingsIn, Secrets, withNames } from "./secrets.ts";
 import { leaksIn, secretArbitrary } from "./testing/leaks.ts";
 
 const key = 'k3y "with"/odd+signs-0123456789';
@@ -185,4 +185,10 @@ it("masks a stored text in which the numbers of a secret were replaced", () => {
   expect(secrets.remask("no row for tenant-key-# at $HOST", (text) => text.replace(/\d+/g, "#"))).toBe(
     "no row for $API_KEY at localhost:#",
   );
+});
+
+it("finds a printed setting whatever its punctuation, and leaves a call of a function alone", () => {
+  const text = "{ apiKey: 'sk_live_840173926584', password: 'k3x9&q7w2z8pear', authToken: 'k3x9q7w2z8pear' }";
+  expect(printedSettingsIn(text).flatMap(Object.values)).toEqual(["sk_live_840173926584", "k3x9&q7w2z8pear", "k3x9q7w2z8pear"]);
+  expect(printedSettingsIn("where password = sha256(convert_to($1, 'UTF8'))")).toEqual([]);
 });

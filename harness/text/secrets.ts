@@ -40,8 +40,8 @@ const issuedToken =
   /(?<=[Aa]uthorization["']?: ?["']?(?:Bearer (?=[\w.~+/=|-]{8})|Basic ))[\w.~+/=|-]+|\beyJ[\w-]{8,}\.eyJ[\w.-]*/g;
 /** A program may print a setting from a file that seedquake does not know, such as `apiKey: 'k3x9q7w2z8'`. */
 const printedSetting =
-  /((?:password|secret|(?:api|access|private|secret)[_-]?key)\\?["']?(?:: ?| ?= ?)\\?["']?)([^\s"'`\\,;&$*)}\]][^\s"'`\\,;&)}\]]{11,})/gi;
-const isGenerated = (value: string): boolean => /\d[a-z]|[a-z]\d\w/i.test(value);
+  /((?:password|secret|(?:api|access|private|secret)[_-]?key|(?:auth|api|access|refresh)[_-]?token)\\?["']?(?:: ?| ?= ?)\\?["']?)((?<=["'])[^\s"'`\\,;&$*)}\]][^\s"'`\\]{11,}|(?!\w*\()[^\s"'`\\,;&$*)}\]][^\s"'`\\,;&)}\]]{11,})/gi;
+const isGenerated = (value: string): boolean => /\d[a-z]|[a-z]\d\w|[a-z]_\d{12}/i.test(value);
 
 /** The settings that the mask hides in this text, so that they can be masked elsewhere too. */
 export function printedSettingsIn(text: string): Variables[] {
