@@ -42,12 +42,12 @@ function endQuietFirst(steps: EndSteps): Settled {
   steps.waitQuietly(quietEndUs);
 
   const read = steps.makeLastReads(quietEndUs);
-  if (isUnanswered(read)) return read;
+  if (lacksResponse(read)) return read;
   if (!steps.letMonitorsJudge()) return { unanswered: [] };
 
   const endUs = steps.deadlineUs();
   const sent = steps.sendAfterQuietTime(endUs);
-  if (isUnanswered(sent)) return sent;
+  if (lacksResponse(sent)) return sent;
 
   return steps.finish(sent, endUs, { mayWrite: true });
 }
@@ -55,16 +55,16 @@ function endQuietFirst(steps: EndSteps): Settled {
 function endRequestsFirst(steps: EndSteps): Settled {
   const endUs = steps.deadlineUs();
   const sent = steps.sendDuringRecovery(endUs);
-  if (isUnanswered(sent)) return sent;
+  if (lacksResponse(sent)) return sent;
 
   const read = steps.makeLastReads(endUs);
-  if (isUnanswered(read)) return read;
+  if (lacksResponse(read)) return read;
 
   // Further writes would disturb a final state that has yet to be judged.
   return steps.finish(sent, endUs, { mayWrite: !steps.checksFinalState });
 }
 
-const isUnanswered = ({ unanswered }: Settled): boolean => unanswered.length > 0;
+const lacksResponse = ({ unanswered }: Settled): boolean => unanswered.length > 0;
 
 function lastReadsOf({ scenario, workload }: Setup): Op[] {
   return (workload.checkers ?? []).flatMap((checker) =>
@@ -158,7 +158,7 @@ class EndSteps {
     const { requests } = this;
     const fromUs = this.cluster.nowUs;
     const sent = requests.canAskEachServer ? requests.sendAfterReadingEachServer(endUs) : requests.send({ endUs });
-    return isUnanswered(sent) ? { fromUs, ...sent } : sent;
+    return lacksResponse(sent) ? { fromUs, ...sent } : sent;
   }
 
   /** Sends the final requests right after the heal. If the final state is judged, the rest of the settle time then passes. */
@@ -166,7 +166,7 @@ class EndSteps {
     const { cluster, checksFinalState, skippedQuietUs } = this;
     const fromUs = cluster.nowUs;
     const sent = this.requests.send({ endUs, lastsUntilEnd: checksFinalState && skippedQuietUs === 0 });
-    if (isUnanswered(sent)) return { fromUs, ...sent };
+    if (lacksResponse(sent)) return { fromUs, ...sent };
     if (checksFinalState && skippedQuietUs > 0) cluster.linger(Math.max(0, endUs - skippedQuietUs - cluster.nowUs));
     return sent;
   }
@@ -176,7 +176,7 @@ class EndSteps {
     const { requests } = this;
     const asksEachServer = mayWrite && requests.canAskEachServer && !this.options.isExcused;
     const ofEachServer = asksEachServer ? requests.sendToEachServer() : undefined;
-    if (ofEachServer !== undefined && isUnanswered(ofEachServer)) return ofEachServer;
+    if (ofEachServer !== undefined && lacksResponse(ofEachServer)) return ofEachServer;
 
     this.cluster.runWhileAwaited(asksEachServer ? this.deadlineUs() : endUs);
     const remarks = [...this.remarks, ...(ofEachServer?.remarks ?? []), ...(requests.isLate ? [lateRecovery] : [])];

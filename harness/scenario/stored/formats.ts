@@ -5,9 +5,10 @@
 
 import { z } from "zod";
 import { stream } from "../../sim/index.ts";
+import { isRecord } from "../../text/data.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { World } from "../../worlds/world.ts";
-import { isKeys, type Keys } from "./spellings.ts";
+import type { Keys } from "./spellings.ts";
 
 interface OldRun {
   /** The text of its file. */
@@ -83,7 +84,9 @@ function choicesOfSeed(run: OldRun): Keys {
 function withResetsAtKills({ faults }: Keys, { world }: OldRun): Keys {
   if (world?.runs !== "app" || !Array.isArray(faults)) return {};
   // A kill that waits for a handler or a moment has no time for which a fault could be planned.
-  const timed = faults.filter(isKeys).filter(({ kill, at, cut }) => kill !== undefined && at !== undefined && cut === undefined);
+  const timed = faults
+    .filter(isRecord)
+    .filter(({ kill, at, cut }) => kill !== undefined && at !== undefined && cut === undefined);
   const resets = timed.map(({ kill, at }) => ({ disconnect: kill, at }));
   // They come last, so that the other items keep their lines.
   return { faults: [...faults, ...resets] };
@@ -91,15 +94,15 @@ function withResetsAtKills({ faults }: Keys, { world }: OldRun): Keys {
 
 /** The clients of a protocol did not read before their final requests. */
 function withoutFinalReads({ workload }: Keys, { world, workloads }: OldRun): Keys {
-  if (world !== undefined || !isKeys(workload)) return {};
-  const own = workloads.find(({ name }) => isKeys(workload[name]));
+  if (world !== undefined || !isRecord(workload)) return {};
+  const own = workloads.find(({ name }) => isRecord(workload[name]));
   if (!(own?.schema instanceof z.ZodObject && "final-reads" in own.schema.shape)) return {};
   return { workload: { ...workload, [own.name]: { "final-reads": false, ...(workload[own.name] as Keys) } } };
 }
 
 /** `via` was an ordinary field of the operation, and did not name a server. */
 function withViaInOperation(planned: unknown): unknown {
-  if (!isKeys(planned) || !("via" in planned) || "op" in planned) return planned;
+  if (!isRecord(planned) || !("via" in planned) || "op" in planned) return planned;
   const { id, client, at, ...op } = planned;
   return { id, client, at, op };
 }
@@ -108,7 +111,7 @@ const stoppingFaults = ["terminate", "recreate", "rolling-restart", "upgrade", "
 
 /** A stop without `grace` had 10 s, whatever grace period its container had. */
 function withFixedGrace(item: unknown): unknown {
-  return isKeys(item) && stoppingFaults.some((word) => word in item) ? { grace: "10s", ...item } : item;
+  return isRecord(item) && stoppingFaults.some((word) => word in item) ? { grace: "10s", ...item } : item;
 }
 
 /** The pods that an autoscaler adds were not simulated, so `nodes` lacks them. */
@@ -117,5 +120,5 @@ function withAutoscaledPods({ nodes }: Keys, { world }: OldRun): Keys {
     pods.some((pod) => world?.containers?.get(pod)?.isAutoscaled),
   );
   if (scaled.length === 0 || nodes === undefined) return {};
-  return { nodes: isKeys(nodes) ? { ...nodes, ...Object.fromEntries(scaled) } : scaled[0]![1] };
+  return { nodes: isRecord(nodes) ? { ...nodes, ...Object.fromEntries(scaled) } : scaled[0]![1] };
 }

@@ -10,11 +10,12 @@
  * A migration changes only data. The plan then runs under today's rules, like any other.
  */
 
+import { isRecord } from "../../text/data.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { System } from "../../worlds/world.ts";
 import type { Path } from "../problems/problems.ts";
 import { formatRows } from "./formats.ts";
-import { type Conflict, type Edit, findOldSpellings, isKeys, type Keys } from "./spellings.ts";
+import { type Conflict, type Edit, findOldSpellings, type Keys } from "./spellings.ts";
 
 export interface Migrated {
   readonly data: unknown;
@@ -34,7 +35,7 @@ export interface StoredFile {
 /** It accepts any data, and leaves what it does not understand to the validation. The argument is not changed. */
 export function migrate(stored: unknown, file: StoredFile): Migrated {
   const renamed = renameOldSpellings(stored);
-  if (!isKeys(renamed.data)) return renamed;
+  if (!isRecord(renamed.data)) return renamed;
   const { format, seed } = renamed.data;
   const rows = formatRows.filter(({ upTo }) => typeof format === "number" && format <= upTo);
   if (rows.length === 0 || !Number.isSafeInteger(seed)) return renamed;

@@ -1,5 +1,6 @@
 /** The table of old spellings in scenario files, and the search for them in a file, its cases and its matrix. See migrate.ts. */
 
+import { isRecord } from "../../text/data.ts";
 import type { Path } from "../problems/problems.ts";
 
 export type Keys = Readonly<Record<string, unknown>>;
@@ -33,17 +34,15 @@ export interface Conflict {
   readonly message: string;
 }
 
-export const isKeys = (value: unknown): value is Keys => typeof value === "object" && value !== null && !Array.isArray(value);
-
-const entriesOf = (value: unknown): [string, unknown][] => (isKeys(value) ? Object.entries(value) : []);
+const entriesOf = (value: unknown): [string, unknown][] => (isRecord(value) ? Object.entries(value) : []);
 
 const lookUp = <T>(table: Readonly<Record<string, T>>, name: unknown): T | undefined =>
   typeof name === "string" && Object.hasOwn(table, name) ? table[name] : undefined;
 
 /** The edits that remove all old spellings from the data of a scenario file. */
 export function findOldSpellings(file: unknown): { readonly edits: readonly Edit[]; readonly conflicts: readonly Conflict[] } {
-  const search = new SpellingSearch(isKeys(file) ? file["protocol"] : undefined);
-  if (!isKeys(file)) return search;
+  const search = new SpellingSearch(isRecord(file) ? file["protocol"] : undefined);
+  if (!isRecord(file)) return search;
   search.inScenario(file, []);
   for (const [name, keys] of entriesOf(file["cases"])) search.inScenario(keys, ["cases", name]);
   search.inMatrix(file["matrix"]);
@@ -93,7 +92,7 @@ class SpellingSearch {
   }
 
   private renameKeys(keys: unknown, renames: Renames, path: Path): void {
-    if (!isKeys(keys)) return;
+    if (!isRecord(keys)) return;
     for (const [old, key] of Object.entries(renames).filter(([name]) => name in keys)) {
       const message = `expected either "${key}" or its former name "${old}", found both; remove "${old}"`;
       if (key in keys) this.conflicts.push({ path: [...path, old], message });
