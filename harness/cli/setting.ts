@@ -63,7 +63,7 @@ function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): str
     [
       ...(system?.invariants ?? []),
       ...(catalogue.invariants ?? []),
-      ...(scenario.promises ?? []).map((shape) => invariant(shape)),
+      ...(scenario.invariants ?? []).map((shape) => invariant(shape)),
     ].find(({ name }) => name === check)?.states ?? checkers.find(({ name }) => name === check)?.demands
   );
 }

@@ -93,7 +93,7 @@ function invariantsFor(scenario: Scenario, protocol: Prepared["protocol"], catal
         (scenario.check.includes("invariants") && (lemma !== true || checksLemma(scenario, name))),
     ),
     ...(catalogue.invariants ?? []).filter(({ name }) => scenario.check.includes(name)),
-    ...(scenario.promises ?? []).map((shape) => invariant(shape)),
+    ...(scenario.invariants ?? []).map((shape) => invariant(shape)),
   ];
 }
 

@@ -3,7 +3,7 @@
 import type { Assessment } from "../alerts/monitoring/assess.ts";
 import type { Checker } from "../check/checkers/checker.ts";
 import type { Recording } from "../check/checkers/recording.ts";
-import { promiseName } from "../check/invariants/promise.ts";
+import { invariantName } from "../check/invariants/shapes.ts";
 import type { Mask } from "../text/secrets.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Setup, System, World } from "../worlds/world.ts";
@@ -32,15 +32,17 @@ export function withoutPlantedBug(prepared: Prepared): Prepared {
   return { ...prepared, mutant: undefined, mutation: undefined };
 }
 
-/** For runs that only plan others: a lemma or a promise must not change which schedules are tried. */
+/** For runs that only plan others: a lemma or an invariant must not change which schedules are tried. */
 export function withoutLemmas(prepared: Prepared): Prepared {
-  const invariants = prepared.invariants.filter(({ name, lemma }) => lemma !== true && !isPromised(prepared.scenario, name));
+  const invariants = prepared.invariants.filter(
+    ({ name, lemma }) => lemma !== true && !isScenarioInvariant(prepared.scenario, name),
+  );
   return { ...prepared, invariants };
 }
 
-/** Whether this check is one of the scenario's promises. */
-export function isPromised({ promises = [] }: Scenario, check: string): boolean {
-  return promises.some((shape) => promiseName(shape) === check);
+/** Whether this check is one of the scenario's invariants. */
+export function isScenarioInvariant({ invariants = [] }: Scenario, check: string): boolean {
+  return invariants.some((shape) => invariantName(shape) === check);
 }
 
 /** The explicit scenario names the lemma that its violation breaks, as it would be left out otherwise. */

@@ -388,7 +388,7 @@ function compile(
     ...longestOutage(file, faults, catalogue, report),
     settleUs,
     check,
-    ...(oneLiners.length === 0 ? {} : { promises: oneLiners }),
+    ...(oneLiners.length === 0 ? {} : { invariants: oneLiners }),
     ...compileExpectation(
       old && workload.script && !explicit && typeof file.expect !== "object" ? { ...file, runs: file.runs ?? upgradeRuns } : file,
       [...check, ...ownInvariants.map(({ name }) => name)],

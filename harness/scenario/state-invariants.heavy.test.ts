@@ -4,7 +4,7 @@ import { protocols } from "../../protocols/index.ts";
 import { runInProcess } from "../campaign/in-process.ts";
 import { suggest } from "../campaign/studies/suggest/suggest.ts";
 import { uncheckedWarning } from "../campaign/verdict.ts";
-import { promiseName } from "../check/invariants/promise.ts";
+import { invariantName } from "../check/invariants/shapes.ts";
 import { faults } from "../faults/index.ts";
 import type { Protocol } from "../protocol.ts";
 import { prepare } from "../run/prepare.ts";
@@ -42,7 +42,7 @@ function suggested({ prepared }: ReturnType<typeof load>) {
   const search = suggest(prepared, 1, 12, 4);
   let step = search.next();
   while (step.done !== true) step = search.next();
-  return step.value.suggestions.map(({ shape }) => promiseName(shape));
+  return step.value.suggestions.map(({ shape }) => invariantName(shape));
 }
 
 /** Each node holds the lease in its own slot of time, without any event. */

@@ -1,7 +1,7 @@
 /** Suite files: they list bugs that were found once. Each is replayed, and then run with variations. Pure: the caller reads the files. */
 
 import { z } from "zod";
-import { promiseName } from "../check/invariants/promise.ts";
+import { invariantName } from "../check/invariants/shapes.ts";
 import type { Code } from "../codes.ts";
 import { itemOf } from "../planner/common/groups.ts";
 import { definedFields } from "../text/fields.ts";
@@ -155,7 +155,7 @@ export function regressionScenarios(
   }
   const noted = checkInNote(was);
   // A note may name a check that was removed long ago.
-  const isCurrent = noted !== undefined && (scenario.promises ?? []).some((shape) => promiseName(shape) === noted);
+  const isCurrent = noted !== undefined && (scenario.invariants ?? []).some((shape) => invariantName(shape) === noted);
   const check = one.check ?? (isCurrent || system.invariants.some(({ name }) => name === noted) ? noted : undefined);
   const violated = check ?? noted;
   const description = was === undefined ? scenario.description : `${was}: ${scenario.description}`;

@@ -130,10 +130,10 @@ export class FinalRequests {
       cluster.runWhile(fromUs + this.extraTimeUs(), () => waiting.size > 0);
       if (cluster.nowUs >= fromUs + this.extraTimeUs()) noteExpiry(this.setup);
     }
-    if (waiting.size === 0) return { tookUs, unanswered: [] };
+    if (waiting.size === 0) return { tookUs, waitingClients: [] };
     return {
       fromUs: startUs,
-      unanswered: [...waiting.values()].map(({ client, at, ops }) => ({
+      waitingClients: [...waiting.values()].map(({ client, at, ops }) => ({
         client,
         asking: this.setup.workload.describe(ops[at]!, undefined),
         sinceUs: cluster.operations.find(({ id }) => id === finalRequestId(client, round, 0))?.invokedAtUs,
@@ -169,8 +169,8 @@ export class FinalRequests {
     if (finalRequests.failingServers.length === 0 || cluster.stop !== undefined) return result;
     // Checkers expect a history to end with final requests that succeed, such as the drain of a queue.
     const fromUs = cluster.nowUs;
-    const { unanswered } = this.send({ endUs: fromUs + settleUs, only: "requests" });
-    return result.unanswered.length === 0 && unanswered.length > 0 ? { unanswered, fromUs } : result;
+    const { waitingClients } = this.send({ endUs: fromUs + settleUs, only: "requests" });
+    return result.waitingClients.length === 0 && waitingClients.length > 0 ? { waitingClients, fromUs } : result;
   }
 
   /** Sends final requests to the system and each server, and then counts how often the restarted servers fail. */
@@ -182,8 +182,8 @@ export class FinalRequests {
       return this.send({ endUs: cluster.nowUs + setup.scenario.settleUs, only: "requests" });
     };
     let settled = sendToAny();
-    if (settled.unanswered.length === 0 && this.canAskEachServer) settled = this.sendToEachServer("late");
-    if (settled.unanswered.length > 0 || this.isService) return { settled };
+    if (settled.waitingClients.length === 0 && this.canAskEachServer) settled = this.sendToEachServer("late");
+    if (settled.waitingClients.length > 0 || this.isService) return { settled };
 
     const client = setup.scenario.clients[0]!;
     const nextOperations = (): readonly Op[] => this.operationsOf(client, this.freshRound++, "requests");
@@ -205,7 +205,9 @@ export class FinalRequests {
     const nextOperations = (replica: NodeId): readonly Op[] => [{ ...reads[0]!, replica }];
     const round = this.runRound({ name: "standby", nextOperations, patienceUs: this.patienceUs() });
     const { failingServers } = round;
-    return round.result().unanswered.length === 0 && failingServers.length < cluster.routes.servers.length ? failingServers : [];
+    return round.result().waitingClients.length === 0 && failingServers.length < cluster.routes.servers.length
+      ? failingServers
+      : [];
   }
 
   /** How each server responds in a run without faults, once the system as a whole works. Undefined if there is only one, or it does not work. */
@@ -213,7 +215,7 @@ export class FinalRequests {
     const { setup, cluster } = this;
     if (cluster.routes.servers.length < 2 || setup.workload.probes(this.settings, setup.scenario.clients[0]!, 0).length === 0)
       return undefined;
-    if (this.send({ endUs: cluster.nowUs + setup.scenario.settleUs }).unanswered.length > 0) return undefined;
+    if (this.send({ endUs: cluster.nowUs + setup.scenario.settleUs }).waitingClients.length > 0) return undefined;
     // No checker judges this run, so all servers can get the same keys and values. Shards then show that only one of them has a key.
     const operations = this.nextRequests();
     const finalRequests = new ComparedRound(setup, cluster, { name: "healthy", nextOperations: () => operations, patienceUs: 0 });

@@ -38,7 +38,7 @@ export function makeLastReads(
   cluster: Cluster,
   reads: readonly Op[],
   options: LastReadOptions,
-): Settled["unanswered"] {
+): Settled["waitingClients"] {
   const { scenario, workload } = setup;
   const { isHosted, endUs, extraTimeUs } = options;
   const waiting = new Map<NodeId, Progress>();

@@ -16,7 +16,7 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
   const performed = maintenance.flatMap(({ op, outcome }) => (outcome === "ok" ? (op as Op).f : []));
   const steps = cluster.steps.coverage;
   const serverRequests = countRequests(setup.scenario, cluster);
-  const lost = settled?.unanswered.length === 0 ? lostServers(setup, plan, cluster) : [];
+  const lost = settled?.waitingClients.length === 0 ? lostServers(setup, plan, cluster) : [];
   const remarks = [...(settled?.remarks ?? []), ...lost];
   const withServer = (operation: ClientOperation): RecordedOperation => ({
     ...recordedOperation(operation),

@@ -1,7 +1,7 @@
 /** A loaded scenario: checked against the catalogue, with durations in microseconds and all defaults filled in. Plain JSON. */
 
 import type { Observation } from "../alerts/monitoring/settings.ts";
-import type { InvariantShape } from "../check/invariants/promise.ts";
+import type { InvariantShape } from "../check/invariants/shapes.ts";
 import type { Disruption, RowName } from "../check/servers/disruptions.ts";
 import type { ContainerTraits, PlannedFault, PlannedMoment } from "../faults/fault.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
@@ -234,8 +234,8 @@ export interface Scenario {
   readonly settleUs: number;
   /** "linearizable", "invariants" (all of them), invariants by name. Liveness and the contract are always judged. */
   readonly check: readonly string[];
-  /** The key `invariants`, always checked in addition to `check`. Absent if there are none. */
-  readonly promises?: readonly InvariantShape[];
+  /** Always checked in addition to `check`. Absent if there are none. */
+  readonly invariants?: readonly InvariantShape[];
   /** The messages of the assertions whose failure does not end a run. */
   readonly knownAssertions?: readonly string[];
   /** The other findings that do not decide a run. They change no plan. */

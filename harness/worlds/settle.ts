@@ -43,7 +43,7 @@ function endQuietFirst(steps: EndSteps): Settled {
 
   const read = steps.makeLastReads(quietEndUs);
   if (lacksResponse(read)) return read;
-  if (!steps.letMonitorsJudge()) return { unanswered: [] };
+  if (!steps.letMonitorsJudge()) return { waitingClients: [] };
 
   const endUs = steps.deadlineUs();
   const sent = steps.sendAfterQuietTime(endUs);
@@ -64,7 +64,7 @@ function endRequestsFirst(steps: EndSteps): Settled {
   return steps.finish(sent, endUs, { mayWrite: !steps.checksFinalState });
 }
 
-const lacksResponse = ({ unanswered }: Settled): boolean => unanswered.length > 0;
+const lacksResponse = ({ waitingClients }: Settled): boolean => waitingClients.length > 0;
 
 function lastReadsOf({ scenario, workload }: Setup): Op[] {
   return (workload.checkers ?? []).flatMap((checker) =>
@@ -124,7 +124,7 @@ class EndSteps {
   makeLastReads(fromUs: number): Settled {
     const { setup, cluster, options } = this;
     const reads = lastReadsOf(setup);
-    if (reads.length === 0 || cluster.stop !== undefined) return { unanswered: [] };
+    if (reads.length === 0 || cluster.stop !== undefined) return { waitingClients: [] };
 
     const requests = new FinalRequests(setup, cluster, options);
     const beganUs = cluster.nowUs;
@@ -140,7 +140,7 @@ class EndSteps {
     const endUs = fromUs + setup.scenario.settleUs + searchUs;
     const extraTimeUs = (): number => Math.max(0, requests.extraTimeUs() - searchUs);
     return {
-      unanswered: makeLastReads(setup, cluster, reads, { isHosted: options.isHosted, endUs, standbys, extraTimeUs }),
+      waitingClients: makeLastReads(setup, cluster, reads, { isHosted: options.isHosted, endUs, standbys, extraTimeUs }),
       fromUs,
     };
   }

@@ -196,7 +196,7 @@ export class Simulation implements DrivenRun {
     const hasViolation = (): boolean => this.hasViolation();
     const options = { ...settings, ending: this.choices.ending, isExcused, hasViolation, plannedRounds: plan.finalRound };
     this.settled = this.driver.settle({ isExcused, sendFinalRequests: () => settle(timed, cluster, options) });
-    return this.settled.unanswered.length === 0;
+    return this.settled.waitingClients.length === 0;
   }
 
   /** Whether the history already has a violation, so that the verdict does not depend on a recovery. */
@@ -208,7 +208,7 @@ export class Simulation implements DrivenRun {
   /** Lets the monitors judge what must have happened by now, unless the run has ended early. */
   end(): void {
     if (this.settled === undefined) return;
-    this.cluster.end(this.settled.unanswered.length > 0 || this.isExcused);
+    this.cluster.end(this.settled.waitingClients.length > 0 || this.isExcused);
     if (this.monitoring !== undefined && this.parts.createMonitor !== undefined) this.cluster.linger(lastExportsUs);
   }
 

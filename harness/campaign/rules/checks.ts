@@ -6,7 +6,7 @@ import { exitStatus as exitStatusChecker } from "../../check/servers/exit-status
 import { describeNeeds } from "../../planner/servers/profiles/index.ts";
 import { standardDisruptions } from "../../planner/servers/reactive/disruptions/list.ts";
 import { appliesTo, disruptionFigures } from "../../run/metrics/figures.ts";
-import { isPromised, type Prepared } from "../../run/prepared.ts";
+import { isScenarioInvariant, type Prepared } from "../../run/prepared.ts";
 import { isOfDisruptions, limitName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
 import { Secrets } from "../../text/secrets.ts";
@@ -140,7 +140,7 @@ function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undef
     return `the check "${unmet.name}" needs ${unmet.needs!.what}, and there was none in ${countOf(totals.runs, "run")}; ${unmet.needs!.otherwise ?? "a system that stores nothing would pass"}`;
   const facts = [...totals.facts].sort();
   const silent = totals.silent.filter((check) => !holdsBySilence(prepared, check, facts));
-  const named = silent.filter(({ check }) => isPromised(scenario, check) || scenario.check.includes(check));
+  const named = silent.filter(({ check }) => isScenarioInvariant(scenario, check) || scenario.check.includes(check));
   const [first] = named.length > 0 ? named : silent;
   const nothing = checkers.length === 0 && scenario.limits.length === 0 && silent.length === invariants.length;
   if (named.length === 0 && !nothing) return undefined;

@@ -33,7 +33,7 @@ function setUp(fateOf: (seed: number) => Fate) {
     const waitsIn = options.shortWait === undefined ? full : short;
     if (waitsIn === undefined) return recording;
     const digest = options.shortWait === undefined ? recording.digest : "0123456789abcdef";
-    return { ...recording, digest, waitsIn, settled: { unanswered: [{ client: "c1", asking: "read", sinceUs: 0 }] } };
+    return { ...recording, digest, waitsIn, settled: { waitingClients: [{ client: "c1", asking: "read", sinceUs: 0 }] } };
   };
   const world = { ...simulated, run, policy: { ...policies.protocol, kind: "servers" } } as const;
   const system: System = { ...protocols.find(({ name }) => name === "abd-register")!, name: "store", invariants: [], world };

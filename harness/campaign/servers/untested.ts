@@ -24,8 +24,8 @@ export function untestedNotes(
     return scenario.toleratesFailover && metrics.search ? untestedLoss(scenario, metrics.search).map(notTested) : [];
   const evidence = faultEvidenceOf(scenario, effects);
   const claims = untestedClaims(scenario, evidence);
-  const { outOfReach = {}, promises = [] } = scenario;
-  const unwanted = new Set([...Object.keys(outOfReach), ...promises.flatMap((one) => ("never" in one ? one.never : []))]);
+  const { outOfReach = {}, invariants = [] } = scenario;
+  const unwanted = new Set([...Object.keys(outOfReach), ...invariants.flatMap((one) => ("never" in one ? one.never : []))]);
   const missed = Object.keys(metrics.facts).filter((name) => metrics.facts![name] === 0 && !unwanted.has(name));
   const facts = missed.filter((name) => !maintenance.includes(name));
   return [

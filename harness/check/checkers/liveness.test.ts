@@ -4,7 +4,7 @@ import { liveness } from "./liveness.ts";
 /** The heal is at 1 s, the settle time is 10 s, and c1 sends its final request only at 9 s. */
 function sentenceWithPlannedOperationUntil(returnedAtUs: number): string {
   const history = [{ id: "o1", client: "c1", outcome: "ok", input: {}, invokedAtUs: 0, returnedAtUs }];
-  const settled = { unanswered: [{ client: "c1", asking: "read", sinceUs: 9e6 }] };
+  const settled = { waitingClients: [{ client: "c1", asking: "read", sinceUs: 9e6 }] };
   const finding = liveness(10e6, 8_000).judge({ history, settled, healAtUs: 1e6, endUs: 11e6 } as never);
   return finding.verdict === "invalid" ? finding.violation.sentence : finding.verdict;
 }

@@ -10,17 +10,17 @@ import type { RecordedOperation, Recording, Settled } from "./recording.ts";
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
   const describe = (
-    { unanswered, fromUs }: Settled,
+    { waitingClients, fromUs }: Settled,
     { history, maintenance = [], healAtUs }: Recording,
     errors: string,
   ): string => {
-    const who = unanswered
+    const who = waitingClients
       .map(({ client, asking, server }) => `${client} (asking${server === undefined ? "" : ` ${server}`}: ${asking})`)
       .join(", ");
-    const sentence = `${who} ${unanswered.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
+    const sentence = `${who} ${waitingClients.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
     // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
     const halfwayUs = (fromUs ?? healAtUs) + settleUs / 2;
-    const short = unanswered.find(
+    const short = waitingClients.find(
       ({ client, sinceUs }) =>
         (sinceUs ?? Number.POSITIVE_INFINITY) > halfwayUs && wasBusy([...history, ...maintenance], client, halfwayUs),
     );
@@ -36,14 +36,14 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
       "After all faults have ended, every client is served again within the settle time: its requests neither hang nor keep failing.",
     judge(recording) {
       const { history, settled, exceeded, endUs, faultsEndUs } = recording;
-      if (settled === undefined || settled.unanswered.length === 0) return valid;
+      if (settled === undefined || settled.waitingClients.length === 0) return valid;
       const failing = describeFailing(settled, recording);
       if (settled.failing?.needsNoFault) return { verdict: "unknown", sentence: failing!, code: "not-answered" };
       const advice = settled.failedRequest === undefined ? adviceOnRefusals(settled, history) : undefined;
       const waiting = describe(settled, recording, advice === undefined ? describeErrors(settled, history) : "");
       const sentence =
         failing ?? describeFailedRequest(settled, history) ?? `${waiting}${advice === undefined ? "" : `. ${advice}`}`;
-      const node = settled.unanswered[0]!.server;
+      const node = settled.waitingClients[0]!.server;
       if (exceeded === undefined)
         return {
           verdict: "invalid",
@@ -106,8 +106,10 @@ function describeLastError(error: string): string {
 }
 
 /** Empty unless the first of these clients has last got an error, instead of no response at all. */
-function describeErrors({ unanswered }: Settled, history: readonly RecordedOperation[]): string {
-  const last = history.findLast((one) => one.client === unanswered[0]!.client && isFinalRequest(one) && one.reason !== undefined);
+function describeErrors({ waitingClients }: Settled, history: readonly RecordedOperation[]): string {
+  const last = history.findLast(
+    (one) => one.client === waitingClients[0]!.client && isFinalRequest(one) && one.reason !== undefined,
+  );
   return last === undefined || last.timedOut ? "" : `, except with errors; ${describeLastError(last.reason!)}`;
 }
 
@@ -119,11 +121,11 @@ function healthyServers({ count, size }: { count: number; size: number }, singul
 }
 
 function describeFailedRequest(
-  { unanswered, failedRequest }: Settled,
+  { waitingClients, failedRequest }: Settled,
   history: readonly RecordedOperation[],
 ): string | undefined {
   if (failedRequest === undefined) return undefined;
-  const { server, asking } = unanswered[0]!;
+  const { server, asking } = waitingClients[0]!;
   const { timedOut, reason = "" } = history.findLast(({ id }) => id === failedRequest.id)!;
   const request = `"${asking}" for ${formatUs(failedRequest.forUs)} after everything had healed`;
   const error = describeLastError(reason);
@@ -137,8 +139,8 @@ function describeFailedRequest(
 }
 
 /** Only a client that stays with one server has `server`. A follower that refuses its requests looks correct, so the rule is worth stating. */
-function adviceOnRefusals({ unanswered }: Settled, history: readonly RecordedOperation[]): string | undefined {
-  for (const { client, server } of unanswered) {
+function adviceOnRefusals({ waitingClients }: Settled, history: readonly RecordedOperation[]): string | undefined {
+  for (const { client, server } of waitingClients) {
     // The last of the final requests may still be open.
     const ended = history.filter((one) => one.client === client && isFinalRequest(one) && one.reason !== undefined);
     if (

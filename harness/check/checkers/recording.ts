@@ -28,7 +28,7 @@ export interface MessageFates {
 /** How the clients fared after the heal. */
 export interface Settled {
   /**
-   * Given if only the server that `unanswered` names has failed: the id of its last of the final requests, for how long it was retried, and how many
+   * Given if only the server that `waitingClients` names has failed: the id of its last of the final requests, for how long it was retried, and how many
    * of the servers succeed without faults.
    */
   readonly failedRequest?: {
@@ -51,7 +51,7 @@ export interface Settled {
   /** When the waiting clients were told to send. Default: at the heal. */
   readonly fromUs?: number;
   /** Clients without a response, each with the operation that it waits for. */
-  readonly unanswered: readonly {
+  readonly waitingClients: readonly {
     readonly client: NodeId;
     readonly asking: string;
     /** The server that it asks, where that is known. */

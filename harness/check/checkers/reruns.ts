@@ -64,7 +64,7 @@ export interface ScriptedRun {
 }
 
 /** Directs the clients of a run, where an operation depends on earlier responses. Returns those that got no response after the heal. */
-export type Script = (run: ScriptedRun) => Settled["unanswered"];
+export type Script = (run: ScriptedRun) => Settled["waitingClients"];
 
 /** What a scenario with `old` adds to its reruns. */
 export interface UpgradeReruns {

@@ -1,7 +1,7 @@
 /** The monitor of `after ... eventually ... by: all`: every server must record the second fact. */
 
 import type { ClusterView, Monitor, NodeId } from "../../protocol.ts";
-import { type Eventually, perOf, splitValue } from "./promise.ts";
+import { type Eventually, perOf, splitValue } from "./shapes.ts";
 import { Reader, type Sighting } from "./sightings.ts";
 
 /** What one server has recorded since its disk was last empty. */

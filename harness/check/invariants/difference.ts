@@ -1,6 +1,6 @@
 /** Says where the values of two members differ. */
 
-import { splitValue } from "./promise.ts";
+import { splitValue } from "./shapes.ts";
 import { entriesOf, longest, type Sighting, textOf } from "./sightings.ts";
 
 /** How many equal characters are shown before the first difference. */

@@ -2,7 +2,7 @@
 
 import type { ClusterView, Monitor, NodeId } from "../../protocol.ts";
 import { removalsOf } from "./catch-up.ts";
-import { type EqualAtEnd, splitValue } from "./promise.ts";
+import { type EqualAtEnd, splitValue } from "./shapes.ts";
 import { Reader, type Sighting } from "./sightings.ts";
 
 /**

@@ -3,7 +3,7 @@
 import type { Invariant, ReportViolation } from "../../protocol.ts";
 import { describeDifference } from "./difference.ts";
 import { type BreachCode, monitorOf } from "./monitors.ts";
-import { type InvariantShape, perOf, promiseName, promiseSentence } from "./promise.ts";
+import { type InvariantShape, invariantName, invariantSentence, perOf } from "./shapes.ts";
 import { describeSighting, type Sighting, textOf } from "./sightings.ts";
 
 export type { BreachCode, InvariantShape, Sighting };
@@ -20,8 +20,8 @@ export function invariant<Data = Readonly<Record<string, unknown>>>(
   { tell, ...wording }: InvariantWording<Data> = {},
 ): Invariant {
   return {
-    name: promiseName(shape),
-    states: promiseSentence(shape),
+    name: invariantName(shape),
+    states: invariantSentence(shape),
     ...("never" in shape && { never: true }),
     ...wording,
     monitor: (cluster, fail) =>

@@ -14,21 +14,21 @@ import {
   perOf,
   type SurvivesRestart,
   splitValue,
-} from "./promise.ts";
+} from "./shapes.ts";
 import { Reader, type Sighting } from "./sightings.ts";
 
-/** How a promise was broken. Baselines know a failure by this word. */
+/** How an invariant was broken. Baselines know a failure by this word. */
 export type BreachCode = "two-nodes" | "repeated" | "different" | "fell" | "forgotten" | "stated" | "missing" | "too-early";
 
 /** Where a monitor reports. */
 export interface Verdicts {
   /** `earlier` and `later` contradict each other. With `by: all`, `later.node` is the server that is behind. Otherwise they are the same for "stated" and "missing", and for "too-early" where no node has stated the other fact. */
   broken(code: BreachCode, earlier: Sighting, later: Sighting): void;
-  /** Something happened that could have broken the promise, and did not. */
+  /** Something happened that could have broken the invariant, and did not. */
   kept(): void;
 }
 
-/** The monitor of one promise for one run. */
+/** The monitor of one invariant for one run. */
 export function monitorOf(shape: InvariantShape, cluster: ClusterView, verdicts: Verdicts): Monitor {
   if ("at-most-one" in shape) return atMostOne(shape, verdicts);
   if ("equal-at-end" in shape)

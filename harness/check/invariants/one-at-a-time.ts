@@ -2,7 +2,7 @@
 
 import type { ClusterView, Interval, Monitor, NodeId } from "../../protocol.ts";
 import { lastingShare } from "./equal-at-end.ts";
-import { type OneAtATime, perOf, splitValue } from "./promise.ts";
+import { type OneAtATime, perOf, splitValue } from "./shapes.ts";
 import { Reader, type Sighting, textOf } from "./sightings.ts";
 
 /** A state that depends on a clock is read this often. A change between two readings is then located to the microsecond. */

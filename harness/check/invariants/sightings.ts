@@ -8,9 +8,9 @@ type Fields = Readonly<Record<string, unknown>>;
 export interface Sighting<Data = Fields> extends FactSource {
   /** Undefined for the state of a node. */
   readonly fact: string | undefined;
-  /** The fact's data; of a state, the fields that the promise names. */
+  /** The fact's data; of a state, the fields that the invariant names. */
   readonly data: Data;
-  /** The value that the promise is about, and the values under `per`, as texts that are equal when the values are. */
+  /** The value that the invariant is about, and the values under `per`, as texts that are equal when the values are. */
   readonly value: string;
   readonly key: string;
 }
@@ -42,7 +42,7 @@ export function describeSighting({ node, fact, data, atMs }: Pick<Sighting, "nod
   return `${node} ${fact === undefined ? "had" : `recorded "${fact}"`}${shown} at ${Math.round(atMs)} ms`;
 }
 
-/** Passes on each sighting of a fact, or each change of a field of the state, that has all the fields that a promise names. */
+/** Passes on each sighting of a fact, or each change of a field of the state, that has all the fields that an invariant names. */
 export class Reader {
   private readonly fact: string | undefined;
   private readonly field: string | undefined;

@@ -22,7 +22,7 @@ export interface Tally {
   uncovered: number;
   parts: number;
   /** Parts that the search could not decide. */
-  unanswered: number;
+  undecided: number;
   /** Invalid parts whose first wrong return was found. */
   located: number;
   /** Invalid parts that the form decided. */
@@ -49,7 +49,7 @@ export function compared(
       const expected = twin === "brute force" ? bruteForce(part, model) : judgeBySearch(part, model);
       // The search could not decide, so the form's verdict is not compared.
       if (expected === undefined) {
-        tally.unanswered++;
+        tally.undecided++;
         right = undefined;
         continue;
       }
@@ -193,5 +193,5 @@ export function comparedSearches(name: string, runs: number, shape: Omit<Shape, 
 }
 
 function emptyTally(): Tally {
-  return { histories: 0, invalid: 0, crashed: 0, operations: 0, uncovered: 0, parts: 0, unanswered: 0, located: 0, refuted: 0 };
+  return { histories: 0, invalid: 0, crashed: 0, operations: 0, uncovered: 0, parts: 0, undecided: 0, located: 0, refuted: 0 };
 }

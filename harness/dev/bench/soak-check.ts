@@ -39,7 +39,7 @@ function forms(name: string): string {
     `${drawn(brute)}: ${share(brute.uncovered, brute.parts)} left to the search, ` +
     `${brute.refuted} refuted, ${brute.located} of them exactly placed; ` +
     `${search.histories} of 200 (${share(search.invalid, search.histories)} invalid, ` +
-    `${share(search.uncovered, search.parts)} left, ${search.unanswered} too hard for the search)`
+    `${share(search.uncovered, search.parts)} left, ${search.undecided} too hard for the search)`
   );
 }
 

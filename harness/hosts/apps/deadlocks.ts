@@ -12,7 +12,7 @@ export function confirmingDeadlocks(run: World["run"]): World["run"] {
     const recording = run(setup, plan, seed, options);
     const { deadlock, ...rest } = recording;
     // Where clients wait, the verdict is on liveness, and the cycle only tells such failures apart.
-    if (deadlock === undefined || recording.settled!.unanswered.length > 0) return recording;
+    if (deadlock === undefined || recording.settled!.waitingClients.length > 0) return recording;
     const lingering = {
       ...options,
       trace: false,

@@ -75,7 +75,7 @@ function confirm(runOnce: RunOnce, first: Trial, original: Given): PlayedRecordi
     return withRemark(confirmFailingRequests(runOnce, recording, given), confirmFailures(runOnce, trial, given));
   const scenario = { ...setup.scenario, streamTimeoutUs: linuxTimeoutUs };
   const lenient = runOnce({ ...setup, scenario }, plan, seed, options).recording;
-  const hasRecovered = lenient.stop === undefined && lenient.settled?.unanswered.length === 0;
+  const hasRecovered = lenient.stop === undefined && lenient.settled?.waitingClients.length === 0;
   return hasRecovered ? withRemark(lenient, recoveredWithLinuxTimeouts) : confirmFailingRequests(runOnce, recording, given);
 }
 

@@ -69,7 +69,7 @@ export function sharedOf({ scenario, workload, protocol }: Setup): RunParts {
     },
     settled: settled && {
       ...settled,
-      unanswered: settled.unanswered.map((one) => (usesModule ? one : { ...one, server: all.asked.get(one.client) })),
+      waitingClients: settled.waitingClients.map((one) => (usesModule ? one : { ...one, server: all.asked.get(one.client) })),
     },
   });
   return { shared, clients: usesModule ? {} : { createClient }, named };

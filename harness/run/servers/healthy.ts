@@ -87,7 +87,7 @@ const unusedFields: ReadonlySet<string> = new Set<keyof Scenario>([
     "knownFindings",
   ] as const),
   ...(["faults", "supports", "zones", "longestOutageUs", "fewest", "extraClients", "hasExtraClients", "openOptions"] as const),
-  ...(["openWithSteadyTimers", "runs", "check", "promises", "expect", "require", "reach", "outOfReach", "limits"] as const),
+  ...(["openWithSteadyTimers", "runs", "check", "invariants", "expect", "require", "reach", "outOfReach", "limits"] as const),
   // The key has what follows from these.
   ...(["explicit", "from", "strategy", "start", "edition", "violated", "mutant", "mutation"] as const),
 ]);

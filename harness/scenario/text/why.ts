@@ -179,7 +179,7 @@ function describeChecks(scenario: Scenario, catalogue: Catalogue): string {
     const stated = check === "invariants" ? invariants : invariants.filter((invariant) => invariant.name === check);
     return stated.map((invariant) => `${invariant.name} (${uncapitalize(invariant.states).replace(/\.$/, "")})`);
   });
-  for (const { name, states } of (scenario.promises ?? []).map((shape) => invariant(shape)))
+  for (const { name, states } of (scenario.invariants ?? []).map((shape) => invariant(shape)))
     checks.push(`${name} (${uncapitalize(states).replace(/\.$/, "")})`);
   if (checks.length === 0) return "Only liveness is checked.";
   return `The runs are checked for ${listWords(checks)}.`;

@@ -76,7 +76,7 @@ export function writeExplicit(
   add("alerts", scenario.observe?.written.alerts);
   add("settle", formatUs(scenario.settleUs));
   if (scenario.check.length > 0) add("check", scenario.check);
-  if (scenario.promises !== undefined) list("invariants", scenario.promises);
+  if (scenario.invariants !== undefined) list("invariants", scenario.invariants);
   const bounds = scenario.limits.filter(isBound).map(({ figure, most }) => [figure, formatUs(most)]);
   if (bounds.length > 0) add("limits", Object.fromEntries(bounds));
   add("known-assertions", scenario.knownAssertions);

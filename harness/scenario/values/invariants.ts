@@ -1,7 +1,7 @@
-/** The key `invariants` and its alias `promises`: their schema and validation. */
+/** The key `invariants`: its schema and validation. */
 
 import { z } from "zod";
-import { type InvariantShape, perOf, promiseName, splitValue } from "../../check/invariants/promise.ts";
+import { type InvariantShape, invariantName, perOf, splitValue } from "../../check/invariants/shapes.ts";
 import type { Protocol } from "../../protocol.ts";
 import { worldOf } from "../catalogue.ts";
 import { doc } from "../fields.ts";
@@ -88,7 +88,7 @@ const words = Object.keys(shapes) as (keyof typeof shapes)[];
  * runs go on for the settle time after the faults.
  */
 export function compileInvariants(
-  file: { readonly invariants?: readonly Item[] | undefined; readonly promises?: readonly Item[] | undefined },
+  file: { readonly invariants?: readonly Item[] | undefined },
   protocol: Protocol,
   checks: readonly string[],
   settles: boolean,
@@ -103,7 +103,7 @@ export function compileInvariants(
       return [];
     }
     const shape = written as InvariantShape;
-    const name = promiseName(shape);
+    const name = invariantName(shape);
     if (taken.has(name))
       report(
         ["invariants", i],

@@ -40,7 +40,7 @@ interface Change {
   /** See `receiver` of ChangeOrder. */
   readonly receiver: NodeId | undefined;
   /** The ids of requests without a definite response. The change may still happen through each of them. */
-  readonly unanswered: Set<string>;
+  readonly pendingRequests: Set<string>;
   outcome: "open" | "accepted" | "refused";
   requests: number;
   refusals: number;
@@ -175,7 +175,7 @@ export class Operator implements MembershipTarget, RosterView {
 
   onResponse(response: NodeResponse): void {
     const change = this.byRequest.get(response.request);
-    if (change === undefined || !change.unanswered.delete(response.request) || change.outcome !== "open") return;
+    if (change === undefined || !change.pendingRequests.delete(response.request) || change.outcome !== "open") return;
     if (response.kind === "ok") {
       this.end(change, "accepted");
       return;
@@ -188,7 +188,7 @@ export class Operator implements MembershipTarget, RosterView {
       change.refusals++;
       change.hops = 0;
       this.retryAfter(backoffUs, change);
-    } else if (change.unanswered.size === 0) this.end(change, "refused");
+    } else if (change.pendingRequests.size === 0) this.end(change, "refused");
     // An earlier request may have taken effect, which only an acceptance can confirm.
     else if (this.isHealed) this.startOver(backoffsUs.at(-1)!, change);
   }
@@ -212,8 +212,8 @@ export class Operator implements MembershipTarget, RosterView {
 
   private mayRemove(server: NodeId, min: number): boolean {
     const { roster } = this;
-    // An unanswered request to add the server could take effect after its removal, and add it again.
-    const mayBeAddedAgain = this.changes.some(({ op, unanswered }) => op.server === server && unanswered.size > 0);
+    // A pending request to add the server could take effect after its removal, and add it again.
+    const mayBeAddedAgain = this.changes.some(({ op, pendingRequests }) => op.server === server && pendingRequests.size > 0);
     return (
       roster.standingOf(server) === "member" &&
       roster.members.length > min &&
@@ -231,7 +231,7 @@ export class Operator implements MembershipTarget, RosterView {
       onAccepted,
       retriesOnTimeout,
       receiver,
-      unanswered: new Set(),
+      pendingRequests: new Set(),
       outcome: "open",
       overlapsFault,
       ...counters,
@@ -258,7 +258,7 @@ export class Operator implements MembershipTarget, RosterView {
       op,
     });
     this.byRequest.set(request.id, change);
-    change.unanswered.add(request.id);
+    change.pendingRequests.add(request.id);
     this.deps.deliver(this.node(to), { order: `${op.f}-server ${op.server}`, change: request, by });
     if (change.retriesOnTimeout || this.isHealed) this.startOver(this.deps.timeoutUs, change);
   }

@@ -112,7 +112,7 @@ it("accepts a replica that loads late, and reports one that never does", () => {
   });
   expect(results).toMatchObject([
     { problem: undefined },
-    { problem: "unresponsive", settled: { unanswered: [{ server: "n2" }] }, comparison: { unavailable: ["n2"] } },
+    { problem: "unresponsive", settled: { waitingClients: [{ server: "n2" }] }, comparison: { unavailable: ["n2"] } },
   ]);
 });
 

@@ -65,16 +65,16 @@ export class EndPhase {
         result = this.awaitAgreement(cluster.graceEndsUs + settleUs, agreementUs, true);
       }
     }
-    if (result === undefined) return { settled: { unanswered: [] } };
+    if (result === undefined) return { settled: { waitingClients: [] } };
     const { comparison, problem } = result;
     // Glue that has never responded says nothing about the library's liveness. The checker explains that instead.
     const hasResponded = this.context.history().some(({ outcome }) => outcome === "ok");
-    if (problem?.name !== "unresponsive" || !hasResponded) return { comparison, settled: { tookUs, unanswered: [] } };
-    const unanswered = problem.replicas.map((server) => {
+    if (problem?.name !== "unresponsive" || !hasResponded) return { comparison, settled: { tookUs, waitingClients: [] } };
+    const waitingClients = problem.replicas.map((server) => {
       const client = this.clientOf(Object.keys(comparison.reads).indexOf(server));
       return { client, server, asking: "read", sinceUs: comparison.sinceUs };
     });
-    return { comparison, settled: { fromUs, unanswered } };
+    return { comparison, settled: { fromUs, waitingClients } };
   }
 
   /** Returns the last comparison, or undefined if the run has ended before that. */

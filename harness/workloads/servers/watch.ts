@@ -190,7 +190,8 @@ export const watch: Workload<Settings> = {
         },
       },
       describe,
-      ({ history, settled, exceeded }) => checkWatches(history, exceeded === undefined && Boolean(settled?.unanswered.length)),
+      ({ history, settled, exceeded }) =>
+        checkWatches(history, exceeded === undefined && Boolean(settled?.waitingClients.length)),
     ),
   ],
   simpler: (op) => (op["progress"] === true ? [{ ...op, progress: false }] : []),

@@ -43,11 +43,11 @@ it("a driver can add a wait and an operation to the fault phase", () => {
     },
   }));
   expect(history.find(({ id }) => id === "late")).toMatchObject({ outcome: "ok", invokedAtUs: 60_000_000 });
-  expect(settled?.unanswered).toEqual([]);
+  expect(settled?.waitingClients).toEqual([]);
 });
 
 it("a driver that settles the system itself gets no final requests", () => {
-  const settled = { tookUs: 7, unanswered: [] };
+  const settled = { tookUs: 7, waitingClients: [] };
   expect(runWith(() => ({ runFaultPhase: () => ({ kind: "settled", settled }) }))).toMatchObject({ settled, history: [] });
 });
 

@@ -171,9 +171,9 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       for (const node of can.controlTime ? cluster.servers : []) cluster.jumpClock("clocks", node, byUs);
     },
   };
-  const unanswered = untilStopped(cluster, { onReturn }, () => script(run));
-  if (unanswered === undefined) return undefined;
-  return unanswered.length > 0 ? { unanswered } : { tookUs: Math.max(0, cluster.nowUs - healAtUs), unanswered };
+  const waitingClients = untilStopped(cluster, { onReturn }, () => script(run));
+  if (waitingClients === undefined) return undefined;
+  return waitingClients.length > 0 ? { waitingClients } : { tookUs: Math.max(0, cluster.nowUs - healAtUs), waitingClients };
 }
 
 /** Calls `work` while the listener listens. Returns undefined if the run ends early. */

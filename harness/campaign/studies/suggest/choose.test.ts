@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type InvariantShape, promiseName } from "../../../check/invariants/promise.ts";
+import { type InvariantShape, invariantName } from "../../../check/invariants/shapes.ts";
 import { best } from "./choose.ts";
 
 const chosen = (max: number, ...shapes: InvariantShape[]) =>
@@ -7,9 +7,9 @@ const chosen = (max: number, ...shapes: InvariantShape[]) =>
     shapes.map((shape) => ({ shape, runs: 100, times: 100 })),
     100,
     max,
-  ).map(({ shape }) => promiseName(shape));
+  ).map(({ shape }) => invariantName(shape));
 
-it("leaves out what a promise with more keys, or about a majority, implies", () => {
+it("leaves out what an invariant with more keys, or about a majority, implies", () => {
   const learned = { before: "learned", always: "accepted" };
   expect(
     chosen(
@@ -30,7 +30,7 @@ it("leaves out what follows by way of a fact in between, unless it says more", (
   expect(chosen(20, ...steps, { before: "shipped", always: "placed", per: "order", by: "majority" })).toHaveLength(3);
 });
 
-it("prefers a promise about another fact to a second one about the same", () => {
+it("prefers an invariant about another fact to a second one about the same", () => {
   expect(
     chosen(
       2,

@@ -1,6 +1,6 @@
 /** Selects the invariants to print from all that held: the strongest, covering as many different facts as possible. */
 
-import { type Before, type InvariantShape, perOf, splitValue } from "../../../check/invariants/promise.ts";
+import { type Before, type InvariantShape, perOf, splitValue } from "../../../check/invariants/shapes.ts";
 
 export interface Suggestion {
   readonly shape: InvariantShape;
@@ -9,7 +9,7 @@ export interface Suggestion {
   runs: number;
 }
 
-/** A promise that few runs exercised may hold by luck: it needs one run in so many, and so many runs at least. */
+/** An invariant that few runs exercised may hold by luck: it needs one run in so many, and so many runs at least. */
 const rarest = 5;
 const fewestRuns = 10;
 
@@ -22,7 +22,7 @@ function subjectOf(shape: InvariantShape): string {
     .join(" ");
 }
 
-/** The fact or the field of the state that a promise binds. */
+/** The fact or the field of the state that an invariant binds. */
 function topicOf(shape: InvariantShape): string {
   const first = String(Object.values(shape)[0]);
   return "agree" in shape || "only-grows" in shape || "equal-at-end" in shape ? (splitValue(first).fact ?? first) : first;
@@ -30,7 +30,7 @@ function topicOf(shape: InvariantShape): string {
 
 const hasKeysOf = (one: InvariantShape, other: InvariantShape): boolean => perOf(other).every((key) => perOf(one).includes(key));
 
-/** Whether every run that keeps the first promise keeps the second. */
+/** Whether every run that keeps the first invariant keeps the second. */
 export function implies(one: InvariantShape, other: InvariantShape): boolean {
   if (subjectOf(one) !== subjectOf(other)) return false;
   if ("before" in one) return hasKeysOf(one, other) && ("by" in one || !("by" in other));
@@ -57,13 +57,13 @@ function strongest(alive: readonly Suggestion[], runs: number): readonly Suggest
   return strong.filter(({ shape }) => !("before" in shape && isShortcut(shape, befores)));
 }
 
-/** How much less a promise is likely to tell: each further key narrows it, and two facts often follow each other by chance. */
+/** How much less an invariant is likely to tell: each further key narrows it, and two facts often follow each other by chance. */
 function looseness(shape: InvariantShape): number {
   if ("before" in shape) return shape.by === undefined ? 3 : 0;
   return "after" in shape ? 3 : 2 * Math.max(0, perOf(shape).length - 1);
 }
 
-/** At most `max`, the best first. A promise ranks lower for each chosen one of its shape, its topic or its subject. */
+/** At most `max`, the best first. An invariant ranks lower for each chosen one of its shape, its topic or its subject. */
 export function best(alive: readonly Suggestion[], runs: number, max: number): readonly Suggestion[] {
   const left = strongest(alive, runs)
     .toSorted((a, b) => b.runs - a.runs || b.times - a.times)

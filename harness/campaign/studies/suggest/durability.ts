@@ -3,7 +3,7 @@
  * it is enough that the code passes that moment in any run.
  */
 
-import { type InvariantShape, perOf, splitValue } from "../../../check/invariants/promise.ts";
+import { type InvariantShape, perOf, splitValue } from "../../../check/invariants/shapes.ts";
 import type { Invariant, NodeId } from "../../../protocol.ts";
 import { effectKind, type Observer } from "../../../sim/index.ts";
 import type { StatedFact } from "../../../sim/model/trace.ts";

@@ -1,7 +1,7 @@
 /** What `--suggest` must leave out although the scenario's own runs keep it. */
 
 import { expect, it } from "vitest";
-import { promiseName } from "../../../check/invariants/promise.ts";
+import { invariantName } from "../../../check/invariants/shapes.ts";
 import { faults } from "../../../faults/index.ts";
 import type { Context, Protocol } from "../../../protocol.ts";
 import { prepare } from "../../../run/prepare.ts";
@@ -27,7 +27,7 @@ function suggested(create: Protocol["create"], lines: string): readonly string[]
   const search = suggest(prepare(loadScenario(text, "counting.yaml", catalogue), catalogue), 1, 16, 8);
   let step = search.next();
   while (step.done !== true) step = search.next();
-  return step.value.suggestions.map(({ shape }) => promiseName(shape));
+  return step.value.suggestions.map(({ shape }) => invariantName(shape));
 }
 
 const counting =
@@ -109,6 +109,6 @@ it("does not suggest that something happens eventually if only the final request
         },
       };
     };
-  const promises = (hasTimer: boolean) => suggested(handingOn(hasTimer), "").some((name) => name.startsWith("after begun"));
-  expect([promises(true), promises(false)]).toEqual([true, false]);
+  const isSuggested = (hasTimer: boolean) => suggested(handingOn(hasTimer), "").some((name) => name.startsWith("after begun"));
+  expect([isSuggested(true), isSuggested(false)]).toEqual([true, false]);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { protocols } from "../../../../protocols/index.ts";
-import { promiseName } from "../../../check/invariants/promise.ts";
+import { invariantName } from "../../../check/invariants/shapes.ts";
 import { faults } from "../../../faults/index.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { flow, loadScenario } from "../../../scenario/index.ts";
@@ -21,10 +21,10 @@ it("suggests Raft's election safety, nothing that a restart breaks, and only wha
   let step = search.next();
   while (step.done !== true) step = search.next();
   const shapes = step.value.suggestions.map(({ shape }) => shape);
-  expect(shapes.map(promiseName)).toContain("at-most-one leader per term once");
-  expect(shapes.map(promiseName)).not.toContain("only-grows commitIndex");
+  expect(shapes.map(invariantName)).toContain("at-most-one leader per term once");
+  expect(shapes.map(invariantName)).not.toContain("only-grows commitIndex");
   // The log takes several writes between two syncs, of which a crash may keep any.
-  expect(shapes.map(promiseName).filter((name) => /^survives-restart.*lastLog/.test(name))).toEqual([]);
+  expect(shapes.map(invariantName).filter((name) => /^survives-restart.*lastLog/.test(name))).toEqual([]);
   expect(shapes.length).toBeLessThanOrEqual(20);
-  expect(loadScenario(`${text}invariants: ${flow(shapes)}`, "raft.yaml", catalogue).promises).toEqual(shapes);
+  expect(loadScenario(`${text}invariants: ${flow(shapes)}`, "raft.yaml", catalogue).invariants).toEqual(shapes);
 });

@@ -4,7 +4,7 @@
  */
 
 import { monitorOf, type Verdicts } from "../../../check/invariants/monitors.ts";
-import { promiseName } from "../../../check/invariants/promise.ts";
+import { invariantName } from "../../../check/invariants/shapes.ts";
 import type { ClusterView, Invariant } from "../../../protocol.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import type { Run } from "../../../run/run.ts";
@@ -51,7 +51,7 @@ export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fr
     runWith(baseSeed + i, [vocabulary.listener(!prepared.world.policy.hasProcesses)]);
     yield;
   }
-  const written = prepared.scenario.promises ?? [];
+  const written = prepared.scenario.invariants ?? [];
   let alive: readonly Suggestion[] = vocabulary
     .candidates()
     .filter((shape) => !("equal-at-end" in shape) || prepared.workload.script === undefined)
@@ -67,7 +67,7 @@ export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fr
     );
     if (run.violation !== undefined) {
       // The monitor of only-grows throws at a value that is no number.
-      const threw = alive.find(({ shape }) => String(run.violation!.data?.["monitor"]).includes(`"${promiseName(shape)}"`));
+      const threw = alive.find(({ shape }) => String(run.violation!.data?.["monitor"]).includes(`"${invariantName(shape)}"`));
       if (threw === undefined) return { suggestions: [], tried, fresh, failed: run };
       broken.add(threw);
     }
@@ -105,7 +105,7 @@ function* breakByLostWrites(
         void brokenAtMs.set(candidate, code === "missing" || "equal-at-end" in candidate.shape ? Number.MAX_VALUE : atMs),
     };
     return {
-      name: promiseName(candidate.shape),
+      name: invariantName(candidate.shape),
       states: "",
       monitor: (cluster) => monitorOf(candidate.shape, cluster, verdicts),
     };
@@ -128,7 +128,7 @@ function onTrial(candidate: Suggestion, broken: Set<Suggestion>): Invariant {
   };
   const monitor = (cluster: ClusterView) =>
     monitorOf(candidate.shape, cluster, { kept, broken: () => void broken.add(candidate) });
-  return { name: promiseName(candidate.shape), states: "", monitor };
+  return { name: invariantName(candidate.shape), states: "", monitor };
 }
 
 /** So many seeds in a row, beyond the campaign's, confirm the suggestions. */

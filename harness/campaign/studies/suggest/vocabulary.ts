@@ -1,12 +1,12 @@
 /** Collects which facts and fields of state occur in runs, and lists the invariants that can be written about them. */
 
-import type { InvariantShape } from "../../../check/invariants/promise.ts";
+import type { InvariantShape } from "../../../check/invariants/shapes.ts";
 import { textOf } from "../../../check/invariants/sightings.ts";
 import type { Interval, Invariant, NodeId } from "../../../protocol.ts";
 
 interface Field {
   readonly first: string;
-  /** A constant keeps every promise, and tells nothing. */
+  /** A constant keeps every invariant, and tells nothing. */
   varies: boolean;
   isNumber: boolean;
   /** Times and large data make keys that never meet again. */
@@ -24,7 +24,7 @@ const maxStates = 8;
 export class Vocabulary {
   private readonly facts = new Map<string, Fields>();
   private readonly state: Fields = new Map();
-  /** The facts that more than one node could state. That at most one node states any other is no promise. */
+  /** The facts that more than one node could state. That at most one node states any other is no invariant. */
   private readonly shared = new Set<string>();
 
   /** By field of the state and by its value, if that is a string or true: the nodes that have had it. */
@@ -96,7 +96,7 @@ function note(fields: Fields, data: unknown): void {
     const field = fields.get(name) ?? { first: textOf(value), varies: false, isNumber: true, isKey: true, isNested: false };
     fields.set(name, field);
     field.varies ||= textOf(value) !== field.first;
-    // That time goes on is no promise of the system.
+    // That time goes on is no invariant of the system.
     const isTime = /(?:Ms|Us|At)$/.test(name);
     field.isNumber &&= !isTime && typeof value === "number";
     field.isKey &&= !isTime && (isPlainKey(value) || isPair(value));

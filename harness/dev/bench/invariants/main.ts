@@ -12,7 +12,7 @@ import { freshRuns, suggest } from "../../../campaign/studies/suggest/suggest.ts
 import { faults } from "../../../faults/index.ts";
 import { readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
-import { isPromised } from "../../../run/prepared.ts";
+import { isScenarioInvariant } from "../../../run/prepared.ts";
 import type { Run } from "../../../run/run.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { type Catalogue, loadScenario, type Scenario } from "../../../scenario/index.ts";
@@ -47,41 +47,41 @@ const chosen = protocols
   .filter(isSampled)
   .flatMap(({ mutants }) => mutants)
   .filter((_, i) => i % 4 === 0);
-const total = { mutants: 0, free: 0, promised: 0, protocols: 0, alarms: 0 };
+const total = { mutants: 0, free: 0, suggested: 0, protocols: 0, alarms: 0 };
 for (const protocol of protocols.filter(isSampled)) {
   const file = `scenarios/${harshScenario(protocol.name)}`;
   if ((named.length > 0 && !named.includes(protocol.name)) || !existsSync(file)) continue;
-  const { promises: _, ...general } = generalScenario(file);
+  const { invariants: _, ...general } = generalScenario(file);
   const own = ["invariants", ...protocol.invariants.map(({ name }) => name)];
   const free = { ...general, check: general.check.filter((check) => !own.includes(check)) };
   const search = suggest(prepare(free, catalogue), 1, runs, freshRuns);
   let step = search.next();
   while (step.done !== true) step = search.next();
   const { failed } = step.value;
-  const promised = { ...free, promises: step.value.suggestions.map(({ shape }) => shape) };
+  const suggested = { ...free, invariants: step.value.suggestions.map(({ shape }) => shape) };
   const mutants = protocol.mutants.filter((mutant) => chosen.includes(mutant));
-  // Promises change nothing before the heal, so the free checks need runs of their own only where a promise found the mutant first.
+  // Invariants change nothing before the heal, so the free checks need runs of their own only where an invariant found the mutant first.
   // Where the correct protocol fails as well, a failure of a mutant shows nothing.
-  const finds = mutants.map(({ name }) => (failed ? undefined : firstFailure({ ...promised, mutant: name }, 1, runs)));
+  const finds = mutants.map(({ name }) => (failed ? undefined : firstFailure({ ...suggested, mutant: name }, 1, runs)));
   const left = mutants.filter((_, i) => finds[i] === undefined);
   const missed = mutants.filter(({ name }, i) => {
     const run = finds[i];
-    if (run === undefined || !isPromised(promised, run.violation!.check)) return run === undefined;
+    if (run === undefined || !isScenarioInvariant(suggested, run.violation!.check)) return run === undefined;
     return firstFailure({ ...free, mutant: name }, run.seed, runs + 1 - run.seed) === undefined;
   });
-  const alarm = failed ?? firstFailure(promised, 1 + runs + step.value.fresh, furtherRuns);
+  const alarm = failed ?? firstFailure(suggested, 1 + runs + step.value.fresh, furtherRuns);
   total.mutants += mutants.length;
   total.free += mutants.length - missed.length;
-  total.promised += mutants.length - left.length;
+  total.suggested += mutants.length - left.length;
   total.protocols++;
   if (alarm !== undefined) total.alarms++;
   const note = alarm === undefined ? "" : `; false alarm at seed ${alarm.seed}: ${alarm.violation!.check}`;
   row(
     protocol.name,
     `${mutants.length - missed.length}, ${mutants.length - left.length} of ${mutants.length}`,
-    `${promised.promises.length} promises after ${step.value.fresh} fresh seeds${note}${left.length === 0 ? "" : `; missed: ${left.map(({ name }) => name).join(", ")}`}`,
+    `${suggested.invariants.length} invariants after ${step.value.fresh} fresh seeds${note}${left.length === 0 ? "" : `; missed: ${left.map(({ name }) => name).join(", ")}`}`,
   );
 }
 row("found by the free checks", `${total.free} of ${total.mutants}`);
-row("found with the suggested promises", `${total.promised} of ${total.mutants}`);
+row("found with the suggested invariants", `${total.suggested} of ${total.mutants}`);
 row(`protocols with a false alarm in ${furtherRuns} seeds`, `${total.alarms} of ${total.protocols}`);

@@ -169,7 +169,7 @@ export class RunRecovery {
 
   /**
    * After the heal: the servers listen again, the test commands end, clients get responses, and every server outlives its start. The system
-   * has recovered if the cluster has no `stop` afterwards, and the run's `settled` has no unanswered client.
+   * has recovered if the cluster has no `stop` afterwards, and the run's `settled` has no waiting client.
    */
   recover(skipsWatch = false): RecoveryResult {
     const { app, recovery, hasServers, run, cluster } = this;
@@ -202,7 +202,7 @@ export class RunRecovery {
     const { purpose } = run;
     const isRead = purpose.kind === "test" || (purpose.kind === "measure" && purpose.readsValues === true);
     const isJudged = setup.workload.roundTrip !== undefined && isRead;
-    if (!isJudged || cluster.stop !== undefined || run.settled?.unanswered.length !== 0) return;
+    if (!isJudged || cluster.stop !== undefined || run.settled?.waitingClients.length !== 0) return;
     const fromUs = Math.max(this.healedAtUs, this.timeoutsAtHealUs);
     run.settled = awaitValues(setup, cluster, fromUs + setup.scenario.settleUs) ?? run.settled;
   }
@@ -223,7 +223,7 @@ export class RunRecovery {
     if (!this.hasServers || this.recovery === undefined) return undefined;
     if (blamed !== undefined) return blamed.isFailing ? undefined : blamed.id;
     const { servers } = this.setup.scenario;
-    const [waiting] = this.run.settled?.unanswered ?? [];
+    const [waiting] = this.run.settled?.waitingClients ?? [];
     return waiting && (waiting.server ?? (servers.length === 1 ? servers[0]!.id : undefined));
   }
 
@@ -268,7 +268,7 @@ export class RunRecovery {
     };
     const { settled, failures } = sendFinalRequestsAgain(this.setup, cluster, restarted, options);
     if (cluster.stop !== undefined) return undefined;
-    if (settled.unanswered.length === 0) return { restarted, failures };
+    if (settled.waitingClients.length === 0) return { restarted, failures };
     run.settled = settled;
     remark(
       "warning",

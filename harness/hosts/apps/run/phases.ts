@@ -117,7 +117,7 @@ export class RunPhases {
     const { run, cluster, recovery, status } = this.parts;
     const { skipsWatch = false } = options;
     recovery.recover(skipsWatch);
-    const hasRecovered = cluster.stop === undefined && run.settled?.unanswered.length === 0;
+    const hasRecovered = cluster.stop === undefined && run.settled?.waitingClients.length === 0;
     if (!hasRecovered || skipsWatch || run.isExcused || run.hasViolation()) return;
     status?.checkRecovery(!isEndStillJudged(setup, cluster, run.choices));
   }
@@ -127,7 +127,7 @@ export class RunPhases {
     const { input, parts } = this;
     const { run, cluster, app, status } = parts;
     const recording = this.record();
-    if (cluster.stop !== undefined || run.settled?.unanswered.length !== 0) return withThreads(input, parts, recording);
+    if (cluster.stop !== undefined || run.settled?.waitingClients.length !== 0) return withThreads(input, parts, recording);
     this.isDescribing = true;
     run.experiment((stage) => experiment(stage, this.healthy), {
       listens: (node) => listens(parts, node),

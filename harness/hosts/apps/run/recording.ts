@@ -54,7 +54,7 @@ export function completeRecording(input: RunInput, phases: RunPhases, recording:
 
 /** Whether the run has stalled after a connection timed out sooner than on Linux. See `confirmStall`. */
 export function followsShortTimeout({ recovery, status, activity }: RunParts, { stop, settled }: Recording): boolean {
-  const lacksResponses = stop === undefined && (settled?.unanswered.length ?? 0) > 0;
+  const lacksResponses = stop === undefined && (settled?.waitingClients.length ?? 0) > 0;
   const hasStalled = recovery.blamed !== undefined || lacksResponses || (stop !== undefined && status?.hasStalled === true);
   return hasStalled && activity?.hasShortenedTimeout === true;
 }

@@ -62,7 +62,7 @@ plan:
 const littleBudget = 120;
 
 describe("shrinking", () => {
-  // A broken promise would be small at once.
+  // A broken invariant would be small at once.
   const prepared = prepare(scenario("raft", "local-reads", "check: linearizable\n"), catalogue);
   const failed = firstFailure(prepared);
 
@@ -138,7 +138,7 @@ function searchOf(prepared: Prepared, failed: Run): Search {
 }
 
 describe("a search for a smaller failure", () => {
-  // A broken promise would be small at once.
+  // A broken invariant would be small at once.
   const prepared = prepare(scenario("raft", "local-reads", "check: linearizable\n"), catalogue);
   const failed = firstFailure(prepared);
 

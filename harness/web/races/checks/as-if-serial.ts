@@ -48,7 +48,7 @@ export const asIfSerial: Checker = {
     const hazard = judgeHazard(recording, reruns);
     if (hazard !== undefined) return { ...about, ...hazard, notes: [...about.notes, ...(hazard.notes ?? [])] };
     // Other checkers report unfinished runs.
-    if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { ...about, verdict: "valid" };
+    if (recording.settled === undefined || recording.settled.waitingClients.length > 0) return { ...about, verdict: "valid" };
     const ran = recording.observations?.jobs?.names ?? [];
     const absent = reruns.operations
       .map(callOf)

@@ -34,7 +34,7 @@ export function settle(run: ScriptedRun, longerUs: number): void {
   if (control !== undefined) new BackgroundDirector(run, control).drain();
 }
 
-/** `unanswered`: the request that got no response, after which no other was sent. */
+/** `waitingClients`: the request that got no response, after which no other was sent. */
 export function finish(
   session: Session,
   last: readonly PlannedRequest[],

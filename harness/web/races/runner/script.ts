@@ -25,7 +25,7 @@ function playScheduled(
   settings: Settings,
   operations: readonly PlannedOperation[],
   waitsLong: boolean,
-): Settled["unanswered"] {
+): Settled["waitingClients"] {
   const { attempts, firstFaultUs } = new RunningApp(run, settings, false).execute(sequenceOf(operations), {
     pace: waitsLong ? "long-wait" : "usual",
   })!;
@@ -42,7 +42,7 @@ function playTimed(
   settings: Settings,
   operations: readonly PlannedOperation[],
   waitsLong: boolean,
-): Settled["unanswered"] {
+): Settled["waitingClients"] {
   const session = new Session(run, settings);
   const longerUs = waitsLong ? staleForUs(settings, run.can) : 0;
   if (!run.can.controlTime) run.pause(run.settleUs);

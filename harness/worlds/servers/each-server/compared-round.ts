@@ -64,13 +64,13 @@ export class ComparedRound {
     const lacking = this.cluster.stop === undefined ? this.lacking() : [];
     // Of several that lack an ability which only some must have, one that had it is more likely the broken one.
     const found = lacking.find(({ one, kind }) => this.hasSucceeded(one.server, kind)) ?? lacking[0];
-    if (found === undefined) return { unanswered: [] };
+    if (found === undefined) return { waitingClients: [] };
     const { id, op, client, timedOut } = found.one.failures.get(found.kind)!;
     const { size, counts } = this.setup.healthy!.responses!;
     const count = counts[abilitiesFor(found.kind)[timedOut ? 0 : 1]] ?? 0;
     const asking = this.setup.workload.describe(op as Op, undefined);
     return {
-      unanswered: [{ client: client.id, asking, server: found.one.server, sinceUs: this.startUs }],
+      waitingClients: [{ client: client.id, asking, server: found.one.server, sinceUs: this.startUs }],
       failedRequest: { id, forUs: this.options.patienceUs, healthy: { count, size } },
     };
   }

@@ -76,7 +76,7 @@ it.each<[string, Model, boolean]>([
   ["recovers just in time", ({ seconds }) => seconds < 139.9 && "HTTP 502", true],
 ])("passes a service that %s", (_name, model, isLate) => {
   const { sent, ...result } = settle(model);
-  expect(result).toMatchObject({ unanswered: [], isLate });
+  expect(result).toMatchObject({ waitingClients: [], isLate });
   expect(sent.slice(-32).filter(({ outcome }) => outcome === "ok")).toHaveLength(32);
   const gapsUs = sent.slice(1).map((one, i) => one.invokedAtUs - sent[i]!.invokedAtUs);
   expect(Math.min(...gapsUs)).toBe(second / 10);

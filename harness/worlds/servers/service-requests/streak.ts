@@ -94,14 +94,14 @@ export class Streak {
       if (this.missing() <= 0) sender.awaitResponses();
       if (this.missing() <= 0) {
         const first = sender.sent[sender.sent.findLastIndex(hasFailed) + 1]!;
-        return { unanswered: [], tookUs: Math.min(first.returnedAtUs, cluster.nowUs) - fromUs };
+        return { waitingClients: [], tookUs: Math.min(first.returnedAtUs, cluster.nowUs) - fromUs };
       }
       const failure = sender.sent.findLast(hasFailed);
       if (failure !== handled && !this.goOnAfter(failure!)) return this.giveUp();
       handled = failure;
       sender.sendNext();
     }
-    return { unanswered: [] };
+    return { waitingClients: [] };
   }
 
   /** Returns how many more requests must succeed, if the open ones do. */
@@ -157,7 +157,7 @@ export class Streak {
     const failed = last.filter(hasFailed).length;
     return {
       fromUs,
-      unanswered: [{ client: client.id, asking, sinceUs: fromUs }],
+      waitingClients: [{ client: client.id, asking, sinceUs: fromUs }],
       failing: { id, failed, of: last.length, needsNoFault: cluster.firstEffectsUs.size === 0 },
     };
   }

@@ -58,7 +58,7 @@ export function awaitValues(setup: Setup, cluster: Cluster, fromUs: number): Set
   const last = sender.sent.slice(-8);
   return {
     fromUs: sinceUs,
-    unanswered: [{ client: failure.client.id, asking: setup.workload.describe(failure.op as Op, undefined), sinceUs }],
+    waitingClients: [{ client: failure.client.id, asking: setup.workload.describe(failure.op as Op, undefined), sinceUs }],
     failing: {
       id: failure.id,
       failed: last.filter(hasFailed).length,

@@ -35,7 +35,7 @@ export interface OnlyGrows extends Named {
  */
 export interface SurvivesRestart extends Named {
   readonly "survives-restart": string;
-  /** The promise lapses when these fields change, as a vote does with its term. */
+  /** The invariant lapses when these fields change, as a vote does with its term. */
   readonly per?: Per;
   /** Only messages of this type commit the node to the value. The default, "sent", stands for any message. */
   readonly once?: string;
@@ -105,8 +105,8 @@ export function splitValue(value: string): { readonly fact: string | undefined; 
   return { fact: dot < 0 ? undefined : value.slice(0, dot), field: value.slice(dot + 1) };
 }
 
-/** The promise's name as a check. */
-export function promiseName(shape: InvariantShape): string {
+/** The invariant's name as a check. */
+export function invariantName(shape: InvariantShape): string {
   const words = (value: unknown): string => (value === true ? "" : ` ${[value].flat().join(" and ")}`);
   const keys = ["at-most-one", "agree", "only-grows", "survives-restart", "never", "after", "eventually", "before", "always"];
   const written = new Map<string, unknown>(Object.entries(shape));
@@ -117,8 +117,8 @@ export function promiseName(shape: InvariantShape): string {
   return shape.name ?? used.map((key) => `${key}${words(written.get(key))}`).join(" ");
 }
 
-/** The promise in one sentence. */
-export function promiseSentence(shape: InvariantShape): string {
+/** The invariant in one sentence. */
+export function invariantSentence(shape: InvariantShape): string {
   const per = perOf(shape).length === 0 ? "" : ` for each ${perOf(shape).join(" and ")}`;
   if ("never" in shape) return `No node records "${shape.never}".`;
   if ("equal-at-end" in shape) return `After the faults have ended, all members come to have the same ${shape["equal-at-end"]}.`;
