@@ -18,6 +18,7 @@ export const codes = [
   "invariant",
   "liveness",
   "deadlock",
+  "observed-failure",
   "violation-not-found",
   "other-violation",
   "limit-exceeded",

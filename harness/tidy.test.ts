@@ -59,6 +59,7 @@ const layers = [
   "protocol",
   "protocol.ts",
   "text",
+  "observations",
   "sim",
   "check",
   "faults",

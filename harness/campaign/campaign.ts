@@ -4,11 +4,12 @@ import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Coverage } from "../check/coverage.ts";
 import type { Disruption } from "../check/servers/disruptions.ts";
 import type { Code } from "../codes.ts";
+import type { Classified } from "../observations/notes.ts";
+import type { CountedObservation } from "../observations/observation.ts";
 import type { Failure } from "../run/failure/failure.ts";
 import type { Reproduction } from "../run/failure/reproduce.ts";
 import type { CampaignMetrics } from "../run/metrics/totals.ts";
 import type { Unusable } from "../scenario/saved-runs.ts";
-import type { CountedRemark } from "../sim/model/remarks.ts";
 import type { SimulationCosts } from "../worlds/reasons.ts";
 import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";
 import type { Example, FailureEvidence, FindingNote, RecordedSeeds, RemainingBug, SampledFinding } from "./baseline/evidence.ts";
@@ -79,8 +80,8 @@ export interface Campaign {
   readonly guarantee?: string;
   /** For Linux servers: routine notes on how far the search went. Reports have them among the notes, and the console only with `--verbose`. */
   readonly statistics?: readonly string[];
-  /** The warnings and unplanned exits of its runs. The most frequent ones are also in `notes`, as sentences. */
-  readonly remarks?: readonly CountedRemark[];
+  /** What its runs have observed, with the class of each. The most frequent ones are also in `notes`, as sentences. */
+  readonly observations?: readonly (Classified & CountedObservation)[];
   /** With the workload `api`: which operations, pairs and interleavings were tested. */
   readonly coverage?: Coverage;
   /** For Go roles: in how many runs each block of their code ran. */
@@ -121,7 +122,7 @@ export type Gaps = Pick<Campaign, "runs" | "unknown" | "unconfirmedStalls" | "sh
 
 /** The fields from which the notes are made. */
 export type Outcome = Pick<Campaign, "runs" | "valid" | "invalid" | "operations" | "effects" | "metrics" | "failures"> &
-  Pick<Campaign, "notes" | "remarks" | "coverage">;
+  Pick<Campaign, "notes" | "coverage">;
 
 /** The notes that a kind of system adds, by their place among the others. */
 export interface KindNotes extends Pick<Campaign, "guarantee" | "statistics"> {

@@ -1,6 +1,7 @@
 /** What a scenario expects of its runs: which violation, and within how many seeds. */
 
 import { type Code, codes } from "../codes.ts";
+import { observationCodes } from "../observations/codes/index.ts";
 import { exceedsLimit } from "../run/metrics/figures.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates } from "../run/seeds.ts";
@@ -47,6 +48,7 @@ export function endsEnumeration({ faults, live }: Scenario, { effects, coverage,
 export function codeOf({ family, check, code, data }: Violation): Code | undefined {
   if (check === upgradeCheck) return upgradeCheck;
   if (isAssertionCode(code)) return code;
+  if (family === "checker" && observationCodes.some((one) => one === check)) return "observed-failure";
   if (family !== "contract" && family !== "checker") return family;
   return data?.["anomaly"] === undefined
     ? (codes.find((one) => one === code) ?? codes.find((one) => family === "checker" && one === check))

@@ -90,7 +90,7 @@ function* beginCampaign(given: Dispatch, prepared: Prepared, options: CampaignOp
     ? yield* searchFirst(given, prepared, seeds.baseSeed, performance.timeOrigin + startedAt + (options.searchMs ?? timeMs))
     : undefined;
   const dispatch = searched === undefined ? given : withSearch(given, searched);
-  totals.remarks.add(seeds.baseSeed, searched?.remarks ?? []);
+  totals.observations.add(seeds.baseSeed, searched?.observations ?? []);
   const isSearchCutShort = searched?.coverage.cutShort === true;
   if (isSearchCutShort) {
     totals.coverage = searched.coverage;

@@ -5,10 +5,9 @@ import { describeExtent } from "../run/metrics/extent.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import { isFromOtherEdition } from "../scenario/stored/edition.ts";
-import { type CountedRemark, foldRemarks, maxRemarks, type RemarkKind, remarkKinds } from "../sim/model/remarks.ts";
 import { countOf } from "../text/count.ts";
 import { definedFields, unlessEmpty } from "../text/fields.ts";
-import { notTested, unplannedExit, warning } from "../text/notes.ts";
+import { notTested, warning } from "../text/notes.ts";
 import { formatUs } from "../text/units.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Campaign, Outcome } from "./campaign.ts";
@@ -36,7 +35,6 @@ export function notesOf(
     isPass && extentNotes(scenario, outcome),
     ofKind.onSearch,
     outcome.notes,
-    remarkKinds.flatMap((kind) => remarkNotes(kind, outcome)),
     outcome.coverage && searchGaps(prepared),
     isPass && unaskedNotes(requests, protocol.builtInClient !== undefined),
     isPass && scenario.notesOnPass,
@@ -62,26 +60,6 @@ function extentNotes({ limits, longestOutageUs }: Scenario, { metrics: { extent 
   if (extent === undefined) return [];
   if (limits.length === 0 || longestOutageUs !== undefined) return [describeExtent(extent)];
   return [describeExtent(extent), notTested("long outages, which need a scenario or case without `limits`")];
-}
-
-/** So many remarks of each kind become notes. summary.json has the others. */
-const maxRemarkNotes = 10;
-
-function remarkNotes(kind: RemarkKind, { remarks = [] }: Outcome): string[] {
-  const all = remarks.filter((remark) => remark.kind === kind);
-  const folded = foldRemarks(all);
-  // The first of a group has occurred in the most runs, and stands for the others.
-  const texts = folded
-    .slice(0, maxRemarkNotes)
-    .map(({ text, all: [first, second] }) => describeRemark({ ...first!, text, ...(second && { times: first!.runs }) }));
-  const omitted = folded.length - texts.length;
-  if (omitted > 0) texts.push(`${all.length < maxRemarks ? "" : "at least "}${omitted} more; see \`remarks\` in summary.json`);
-  return texts.map(kind === "exit" ? unplannedExit : warning);
-}
-
-function describeRemark({ text, times, runs, seed, example }: CountedRemark): string {
-  if (seed === undefined) return text;
-  return `${text} (${times === runs ? "" : `${times} times `}in ${countOf(runs, "run")}, first at seed ${seed}${example === undefined ? "" : `: ${example}`})`;
 }
 
 /** What the search of a workload cannot try on this system. */

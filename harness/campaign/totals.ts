@@ -3,15 +3,15 @@
 import { addScores, type Scores } from "../alerts/monitoring/scores.ts";
 import type { Coverage } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
+import type { CountedObservation } from "../observations/observation.ts";
 import { itemOf } from "../planner/common/groups.ts";
 import { type FiguresData, FigureTotals } from "../run/metrics/figures.ts";
+import { ObservationTotals } from "../run/metrics/observations.ts";
 import { type KindCounts, sumKinds } from "../run/metrics/operation-kinds.ts";
-import { RemarkTotals } from "../run/metrics/remarks.ts";
 import { type MetricsData, MetricsTotals } from "../run/metrics/totals.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import { finish, mix, type SilentCheck } from "../sim/index.ts";
-import type { CountedRemark } from "../sim/model/remarks.ts";
 import { addCounts, definedFields, unlessEmpty } from "../text/fields.ts";
 import type { Limit } from "../worlds/scenario.ts";
 import type { Campaign } from "./campaign.ts";
@@ -50,7 +50,7 @@ type Entries<Value> = readonly (readonly [string, Value])[];
 
 /** The fields of a campaign's result that are added up from its runs. */
 type Results = Pick<Campaign, "runs" | "valid" | "invalid" | "unknown" | "events" | "virtualUs" | "operations" | "effects"> &
-  Pick<Campaign, "goals" | "figures" | "metrics" | "distinct" | "digest" | "exceeded" | "silent" | "notes" | "remarks"> &
+  Pick<Campaign, "goals" | "figures" | "metrics" | "distinct" | "digest" | "exceeded" | "silent" | "notes"> &
   Pick<Campaign, "coverage" | "alerts">;
 
 /** The fields that have the same form for one run and for many. */
@@ -72,7 +72,7 @@ export interface TotalsData extends Summable {
   readonly unjudged?: Unjudged;
   readonly exceeded?: Exceeded;
   readonly silent?: Entries<SilentRuns>;
-  readonly remarks?: readonly CountedRemark[];
+  readonly observations?: readonly CountedObservation[];
   readonly behaviours?: DistinctData;
   readonly withoutExtras?: Readonly<ResponseCounts>;
   readonly withoutAddedFaults?: Readonly<ResponseCounts>;
@@ -119,7 +119,7 @@ export class CampaignTotals {
   /** The names of the mixtures of versions that ran. */
   readonly mixtures = new Set<string>();
   readonly notes = new Set<string>();
-  readonly remarks = new RemarkTotals();
+  readonly observations = new ObservationTotals();
   private readonly silentByCheck = new Map<string, SilentRuns>();
   private digestLanes: Lanes = [0, 0];
 
@@ -146,7 +146,7 @@ export class CampaignTotals {
     else this.behaviours?.add(behaviourOf(run));
     if (run.search?.makeUpRuns === undefined) this.firstSeeds?.add(run);
     for (const { check, waitsFor } of run.silent ?? []) this.addSilent(check, { runs: 1, waitsFor });
-    if (run.remarks !== undefined) this.remarks.add(run.seed, run.remarks);
+    if (run.observations !== undefined) this.observations.add(run.seed, run.observations);
   }
 
   merge(part: TotalsData): void {
@@ -168,7 +168,7 @@ export class CampaignTotals {
     if (part.firstSeeds === undefined) this.firstSeeds = undefined;
     else this.firstSeeds?.merge(part.firstSeeds);
     for (const [check, silent] of part.silent ?? []) this.addSilent(check, silent);
-    this.remarks.merge(part.remarks ?? []);
+    this.observations.merge(part.observations ?? []);
   }
 
   data(): TotalsData {
@@ -193,7 +193,7 @@ export class CampaignTotals {
       unconfirmed: unlessEmpty([...this.unconfirmed]),
       refutesShortWait: this.hasMistakenStall || undefined,
       notes: unlessEmpty([...this.notes]),
-      remarks: unlessEmpty(this.remarks.data()),
+      observations: unlessEmpty(this.observations.data()),
       mixtures: unlessEmpty([...this.mixtures]),
       coverage: this.coverage,
       alerts: this.alerts,
@@ -222,7 +222,6 @@ export class CampaignTotals {
       exceeded: this.exceeded,
       silent: unlessEmpty(this.silent.map(({ check }) => check)),
       notes: unlessEmpty([...this.notes].sort()),
-      remarks: unlessEmpty(this.remarks.data()),
       coverage: this.coverage,
       alerts: this.alerts,
     });

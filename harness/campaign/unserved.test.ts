@@ -1,4 +1,4 @@
-/** A pass warns of a kind of operation that never succeeds, and of a server that never serves again. */
+/** A kind of operation that never succeeds, and a server that never serves again, prevent a pass. */
 
 import { expect, it } from "vitest";
 import type { Context, Protocol, Request } from "../protocol.ts";
@@ -10,12 +10,16 @@ import { campaignOf, runWith, scenarioWith } from "./testing/store.ts";
 import { tinyCatalogue } from "./testing/tiny.ts";
 
 it.each([
-  [[10, 0], ['the operation "cas" was sent 20 times and never succeeded, so no result of it was checked']],
-  [[10, 1], []],
-  [[9, 0], []],
-] as const)("adds up the kinds of operation over all runs (%j)", ([sent, ok], warnings) => {
+  [[10, 0], "", "inconclusive"],
+  [[10, 1], "", "as expected"],
+  [[9, 0], "", "as expected"],
+  [[10, 0], "allow: [{ code: operation-never-succeeded, at: cas }]", "as expected"],
+  [[10, 0], "allow: [{ code: operation-never-succeeded, at: read }]", "inconclusive"],
+] as const)("adds up the kinds of operation over all runs (%j, %s)", ([sent, ok], keys, verdict) => {
   const runs = [runWith({ operationKinds: [["cas", 10, 0]] }), runWith({ operationKinds: [["cas", sent, ok]] })];
-  expect(groupNotes(campaignOf(scenarioWith(""), runs).notes).warnings).toEqual(warnings);
+  const campaign = campaignOf(scenarioWith(keys), runs);
+  expect(campaign.verdict).toBe(verdict);
+  if (verdict === "inconclusive") expect(campaign.notes?.join()).toContain("{ code: operation-never-succeeded, at: cas }]");
 });
 
 type Behaviour = (id: string, ms: number) => "serves" | "refuses" | "ignores";
@@ -58,10 +62,10 @@ it.each<[string, Behaviour, string?]>([
   expect(warningsOf(behaviour, outage)).toEqual([]);
 });
 
-it("also warns of a kind of operation beside a failure", () => {
+it("also names a kind of operation beside a failure", () => {
   const create: Protocol["create"] = (ctx) => ({ onMessage() {}, onRequest: (request) => ctx.fail(request, "no") });
   const { scenario, catalogue } = tiny({ create }, "limits: { messages: 1 }\nruns: 3");
   const { verdict, notes } = runInProcess(scenario, catalogue, {});
   expect(verdict).toBe("violation");
-  expect(groupNotes(notes).warnings).toContainEqual(expect.stringContaining("never succeeded"));
+  expect(groupNotes(notes).notTested).toContainEqual(expect.stringContaining("never succeeded"));
 });

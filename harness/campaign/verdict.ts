@@ -1,7 +1,7 @@
 /** Makes the result of a campaign from its totals: the verdict of the rules, its notes, and what a pass rules out. Pure. */
 
 import { describeCoverage } from "../check/coverage.ts";
-import { failedKindWarnings } from "../run/metrics/operation-kinds.ts";
+import { observationNotes } from "../observations/notes.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { enumerates } from "../run/seeds.ts";
 import { countOf } from "../text/count.ts";
@@ -10,6 +10,7 @@ import type { Campaign, Failure } from "./campaign.ts";
 import { upgradeNotes } from "./findings/upgrades.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
 import { notesOf } from "./notes.ts";
+import { observationsOf } from "./observations.ts";
 import { unaskedServers } from "./requests.ts";
 import { uncheckedWarning } from "./rules/checks.ts";
 import { applyRules, type Judgement } from "./rules/index.ts";
@@ -47,13 +48,14 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const results = totals.results();
   const unchecked = verdict === "as expected" ? uncheckedWarning(prepared) : undefined;
+  const observations = observationsOf(prepared, totals, end);
   const notes = [
     ...(unchecked === undefined ? [] : [warning(unchecked)]),
     ...upgradeNotes(scenario, totals),
     ...otherRunNotes(failures),
-    ...(scenario.expect.kind === "valid" ? failedKindWarnings(totals.operationKinds) : []),
     ...judgement.notes,
     ...(results.notes ?? []),
+    ...observationNotes(observations, scenario.allow, verdict === "as expected"),
   ];
   // Without a workload, it says nothing that a server got no request.
   const requests = whyNoWorkload(totals) === undefined ? totals.serverRequests : undefined;
@@ -69,6 +71,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     ...(shortfalls && { shortfalls }),
     ...(isCutShort && { cutShortOf: end.cutShortOf }),
     ...results,
+    ...(observations.length > 0 && { observations }),
     ...notesOf(prepared, { ...results, failures, notes }, requests),
     ...(codeCoverage.length > 0 && { codeCoverage }),
     ...(verdict === "as expected" && confidenceOf(prepared, totals)),

@@ -2,7 +2,7 @@
 
 import { type Assessment, assess, readyMsOf } from "../alerts/monitoring/assess.ts";
 import { type Detecting, detectingOf, learn, type Ranges } from "../alerts/monitoring/detectors.ts";
-import type { Detector, Observation } from "../alerts/monitoring/settings.ts";
+import type { Detector, Monitoring } from "../alerts/monitoring/settings.ts";
 import { watch } from "../alerts/monitoring/watch.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Protocol } from "../protocol.ts";
@@ -21,7 +21,7 @@ const learned = new WeakMap<Protocol, Map<string, Ranges>>();
 
 /** `preparedOf` is asked when the first run is assessed. The result is undefined for a run that ended before it began to observe. */
 export function assessor(
-  observation: Observation,
+  observation: Monitoring,
   preparedOf: () => Prepared,
   catalogue: Catalogue,
 ): (recording: Recording) => Assessment | undefined {

@@ -1,19 +1,20 @@
-/** Turns a recording into the result of its run: the verdict, what the checkers have remarked, and the figures for reports. */
+/** Turns a recording into the result of its run: the verdict, what the checkers have observed, and the figures for reports. */
 
 import type { Finding } from "../check/checkers/checker.ts";
 import { unlessMalformed } from "../check/checkers/malformed.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { isFinalRequest, isSentAfterHeal } from "../check/final-requests.ts";
-import { withAdvice } from "../sim/model/remarks.ts";
+import { type Observation, withAdvice } from "../observations/observation.ts";
 import { firstEffects } from "../worlds/outages.ts";
 import type { Recorded } from "./kind.ts";
 import { KnownViolations } from "./known-findings.ts";
 import { maskedViolation } from "./masked-violation.ts";
 import { type Figures, figuresOf } from "./metrics/figures.ts";
 import { countKinds } from "./metrics/operation-kinds.ts";
+import { type Decision, decideWithObservations } from "./observed.ts";
 import { additionsOf } from "./plan-additions.ts";
 import type { Prepared } from "./prepared.ts";
-import type { Run, RunActivity, RunRemarks, RunVerdict } from "./run.ts";
+import type { Run, RunActivity, RunObservations, RunVerdict } from "./run.ts";
 import { enumerates } from "./seeds.ts";
 import { type Ask, decideVerdict } from "./verdict.ts";
 import { unlessUnstartable } from "./versions.ts";
@@ -28,12 +29,14 @@ export function judgeRun(
   const { prepared, seed, plan, recording } = recorded;
   const findings: Finding[] = [];
   const known = new KnownViolations(prepared.scenario, recording, prepared.mask);
-  const decided = decideVerdict(recorded, known, (checker) => {
+  const checked = decideVerdict(recorded, known, (checker) => {
     const found = unlessMalformed(checker, ask);
     findings.push(found);
     return found;
   });
-  const finding = unlessUnstartable(decided, reruns);
+  const observations = observationsOf(recorded, findings, checked);
+  const decision = decideWithObservations(checked, { scenario: prepared.scenario, observations, endUs: recording.endUs, known });
+  const finding = unlessUnstartable(decision.finding, reruns);
   const run: Run = {
     seed,
     digest: recording.digest,
@@ -41,7 +44,8 @@ export function judgeRun(
     ...(known.all.length > 0 && { known: known.all }),
     ...additionsOf(prepared, plan),
     ...activityOf(recorded, finding),
-    ...remarksOf(recorded, findings, finding),
+    ...notesOf(recorded, findings),
+    ...(observations.length > 0 && { observations: reported(observations, { ...decision, finding }) }),
     figures: measure(recorded, findings),
   };
   return prepared.kind.extendRun(run, recorded, finding);
@@ -102,16 +106,30 @@ function countEffects({ prepared, plan, recording }: Recorded<Prepared>, { verdi
   return effects;
 }
 
-/** `findings` are those of all checkers that were asked, and `decisive` has decided the verdict. */
-function remarksOf({ prepared, recording }: Recorded<Prepared>, findings: readonly Finding[], decisive: Finding): RunRemarks {
+/** `findings` are those of all checkers that were asked, and `checked` is their verdict. */
+function observationsOf(recorded: Recorded<Prepared>, findings: readonly Finding[], checked: Finding): Observation[] {
+  const { prepared, recording } = recorded;
+  const ofSetUp = [prepared.scenario, prepared.protocol].flatMap((source) => source.observations ?? []);
+  return [
+    ...ofSetUp.map((one) => ({ ...one, times: 0 })),
+    ...[recording, ...findings].flatMap((source) => source.observations ?? []),
+    ...prepared.kind.observe(recorded, checked),
+  ];
+}
+
+function reported(observations: readonly Observation[], { finding, decisive }: Decision): Observation[] {
+  return observations.map((one) =>
+    withAdvice(one === decisive ? { ...one, hasDecided: true } : one, finding.verdict === "valid"),
+  );
+}
+
+function notesOf({ prepared, recording }: Recorded<Prepared>, findings: readonly Finding[]): RunObservations {
   const notes = findings.flatMap((finding) => finding.notes ?? []);
-  const remarks = [recording, ...findings].flatMap((source) => source.remarks ?? []);
   const { coverage, unreached = [] } = findings.find((finding) => finding.coverage !== undefined) ?? {};
   const unmet = prepared.checkers.filter(({ needs }) => needs?.isIn(recording) === false);
   const silent = [...(recording.silent ?? []), ...unmet.map(({ name }) => ({ check: name, waitsFor: [] }))];
   return {
     ...(notes.length > 0 && { notes }),
-    ...(remarks.length > 0 && { remarks: remarks.map((remark) => withAdvice(remark, decisive.verdict === "valid")) }),
     ...(coverage && { coverage }),
     ...(unreached.length > 0 && { unreached }),
     ...(silent.length > 0 && { silent, facts: [...(recording.facts ?? [])].sort() }),

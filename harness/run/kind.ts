@@ -2,6 +2,7 @@
 
 import type { Checker, Finding } from "../check/checkers/checker.ts";
 import type { Recording } from "../check/checkers/recording.ts";
+import type { Observation } from "../observations/observation.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "../worlds/world.ts";
 import type { Run, TracedRun } from "./run.ts";
@@ -45,6 +46,8 @@ export interface Kind<Prepared> {
   review(finding: Finding, recording: Recording): Finding;
   /** Checks the state in which the run has ended. `soFar` is the result of all other checks. */
   checkEnd(soFar: Finding, recording: Recording): Finding;
+  /** Returns the observations that follow from the whole recording. `checked` is the result of all checks. */
+  observe(recorded: Recorded<Prepared>, checked: Finding): readonly Observation[];
   /** Adds the fields that only this kind has. `finding` has decided the verdict. */
   extendRun(run: Run, recorded: Recorded<Prepared>, finding: Finding): Run;
   extendTracedRun(run: TracedRun, recorded: Recorded<Prepared>): TracedRun;

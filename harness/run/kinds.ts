@@ -27,6 +27,7 @@ const protocols: Kind<Prepared> = {
   checkers: (prepared) => prepared.checkers,
   review: (finding) => finding,
   checkEnd: (soFar) => soFar,
+  observe: () => [],
   extendRun: withExtent,
   extendTracedRun: (run) => run,
   findNondeterminism: () => undefined,

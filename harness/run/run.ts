@@ -6,10 +6,10 @@ import type { Judgement, Violation } from "../check/checkers/checker.ts";
 import type { KindName, MessageFates, RecordedOperation, WorldKind } from "../check/checkers/recording.ts";
 import type { Coverage, Unreached } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
+import type { Observation } from "../observations/observation.ts";
 import type { SilentCheck, StaleWrite } from "../sim/index.ts";
 import type { DiskRead } from "../sim/model/disk-reads.ts";
 import type { ChangeCounts } from "../sim/model/membership.ts";
-import type { Remark } from "../sim/model/remarks.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { PlayedRecording } from "../worlds/world.ts";
@@ -21,7 +21,7 @@ import type { ServerRun, TracedServerRun } from "./servers/run.ts";
 
 export type { RecordedOperation, Violation };
 
-export interface Run extends RunVerdict, RunActivity, RunRemarks, PlanAdditions, ServerRun {
+export interface Run extends RunVerdict, RunActivity, RunObservations, PlanAdditions, ServerRun {
   readonly seed: number;
   /** A hash of everything that happened, in order, as 16 hexadecimal digits. */
   readonly digest: string;
@@ -87,11 +87,11 @@ export interface RunActivity {
 }
 
 /** What the user should know about a run, whatever its verdict. */
-export interface RunRemarks {
+export interface RunObservations {
   /** What checkers want the user to know, such as what was left untested; absent when there is nothing. */
   readonly notes?: readonly string[];
-  /** Warnings and unplanned exits; absent if there are none. */
-  readonly remarks?: readonly Remark[];
+  /** What the run has observed; absent if there are none. */
+  readonly observations?: readonly Observation[];
   /** With the workload `api`: what its search tested. */
   readonly coverage?: Coverage;
   /** The operations that this search could not make succeed. */

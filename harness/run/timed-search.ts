@@ -1,7 +1,7 @@
 /** Runs the search of a workload under a time limit, before any seed. */
 
 import type { Coverage } from "../check/coverage.ts";
-import type { Remark } from "../sim/model/remarks.ts";
+import type { Observation } from "../observations/observation.ts";
 import { type Prepared, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import { record } from "./simulate.ts";
@@ -10,7 +10,7 @@ import { watchingRuns } from "./watchers.ts";
 export interface Searched {
   readonly coverage: Coverage;
   readonly notes: readonly string[];
-  readonly remarks?: readonly Remark[];
+  readonly observations?: readonly Observation[];
   /** For the other tasks of the campaign: see `Reruns.share`. It may contain secrets, so it never leaves the process. */
   readonly shared: Map<string, unknown>;
 }

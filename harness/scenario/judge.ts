@@ -5,6 +5,7 @@ import { linearizability } from "../check/checkers/linearizable.ts";
 import { deadlock } from "../check/servers/deadlock.ts";
 import { exitStatus } from "../check/servers/exit-status.ts";
 import { responsesCheck } from "../check/servers/responses.ts";
+import { observedChecks } from "../observations/codes/index.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { assertionsCheck } from "../sim/servers/assertions.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
@@ -168,6 +169,7 @@ export function compileExpectation(
     ...(worldOf(protocol).hasCompleteServers === true ? [deadlock.name, exitStatus.name] : []),
     ...(worldOf(protocol).runs === "app" ? [intactValuesCheck] : []),
     ...(worldOf(protocol).runs === "protocol" ? [] : [assertionsCheck]),
+    ...(worldOf(protocol).runs === "protocol" ? [] : observedChecks),
     ...["liveness", "contract", "any"],
   ];
   if (!judged.includes(check)) {

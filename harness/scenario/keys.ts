@@ -48,6 +48,7 @@ const keys = {
   settle: "case",
   check: "case",
   invariants: "case",
+  allow: "case",
   "known-assertions": "case",
   "known-findings": "case",
   expect: "case",

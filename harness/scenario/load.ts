@@ -56,6 +56,7 @@ import { migrate } from "./stored/migrate.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
+import { compileAllow } from "./values/allow.ts";
 import { compileInvariants } from "./values/invariants.ts";
 import { compileLimits } from "./values/limits.ts";
 import { changingRole } from "./values/membership.ts";
@@ -402,7 +403,7 @@ function compile(
       ...(file.require?.exercised !== undefined && { exercisedPpm: parseShare(file.require.exercised)! }),
     },
     ...compileGoals(file, protocol, report),
-    ...knownOf(file),
+    ...knownOf(file, report),
     limits: compileLimits(limitsOf(file, workload), check, report, file.old !== undefined && runs === "app" && !world.isLive),
     // The rollout follows the requests, so dry runs and delayed messages would add only cost.
     ...(old && workload.script && !explicit && { strategy: "random" as const }),
@@ -416,9 +417,13 @@ function workloadOfFile(file: ScenarioFile, system: System, old: Scenario["old"]
   return workloadOf({ workload: { name, settings }, ...(old && { old }), ...compileRoundTrip(file, system) }, catalogue);
 }
 
-function knownOf(file: ScenarioFile): Pick<Scenario, "knownAssertions" | "knownFindings"> {
+function knownOf(file: ScenarioFile, report: Report): Pick<Scenario, "allow" | "knownAssertions" | "knownFindings"> {
   const { "known-assertions": knownAssertions, "known-findings": knownFindings } = file;
-  return { ...(knownAssertions && { knownAssertions }), ...(knownFindings && { knownFindings }) };
+  return {
+    ...compileAllow(file.allow, report),
+    ...(knownAssertions && { knownAssertions }),
+    ...(knownFindings && { knownFindings }),
+  };
 }
 
 function networkOf(

@@ -14,6 +14,7 @@ import { old } from "./servers/old.ts";
 import { keysSchema } from "./servers/platform.ts";
 import { currentFormat, formatSchema } from "./stored/format.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
+import { allow } from "./values/allow.ts";
 import { invariants } from "./values/invariants.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
@@ -297,6 +298,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "What the runs must show. Otherwise the result is inconclusive.",
       { answered: "80%" },
     ).optional(),
+    allow: allow.optional(),
     "known-assertions": doc(
       z.array(z.string()).min(1),
       "The messages of assertions that may fail without ending a run. With a baseline, seedquake adds this key to a failure that follows a known assertion.",

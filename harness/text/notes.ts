@@ -1,14 +1,15 @@
 /**
- * The levels of a campaign's notes: warnings, unplanned exits, what was not tested, and routine notes. The level is a prefix of the text, so it
+ * The levels of a campaign's notes: warnings, listed observations, what was not tested, and routine notes. The level is a prefix of the text, so it
  * survives the search cache, journals and summary.json, where notes are plain strings.
  */
 
 const warningPrefix = "warning: ";
-const exitPrefix = "unplanned exit: ";
+const listLabels = ["unplanned exit", "excused", "allowed", "to accept"] as const;
+const listPrefix = new RegExp(`^(?:${listLabels.join("|")}): `);
 const notTestedPrefix = "not tested: ";
-const anyPrefix = new RegExp(`^(?:${warningPrefix}|${exitPrefix}|${notTestedPrefix})`);
+const anyPrefix = new RegExp(`^(?:${warningPrefix}|${listPrefix.source}|${notTestedPrefix})`);
 
-/** A note about a possible bug that does not fail the scenario. Reports show it first, and never fold it. */
+/** A further finding or a hint beside a result that is not a pass. Reports show it first, and never fold it. */
 export const warning = (text: string): string => `${warningPrefix}${text}`;
 
 /** A note about a gap in the test: what was left out, why, and how to include it. Reports show it beside what was tested. */
@@ -21,8 +22,8 @@ export const singleNodeGap = (role: string, more: string): string => `two nodes 
 export const singleRoleIn = (note: string): string | undefined =>
   /two nodes of ([^\s,]+).*, as this case has one$/.exec(note)?.[1];
 
-/** A note about a process that ended although no fault ended it, and that has not failed its run. */
-export const unplannedExit = (text: string): string => `${exitPrefix}${text}`;
+/** A note on observations that every report shows in full. */
+export const listed = (label: (typeof listLabels)[number], text: string): string => `${label}: ${text}`;
 
 /** The text of a note of any level. */
 export const withoutLevel = (note: string): string => note.replace(anyPrefix, "");
@@ -30,7 +31,8 @@ export const withoutLevel = (note: string): string => note.replace(anyPrefix, ""
 /** The texts, without their prefixes. */
 export interface NotesByLevel {
   readonly warnings: readonly string[];
-  readonly exits: readonly string[];
+  /** These keep their labels. */
+  readonly listed: readonly string[];
   readonly notTested: readonly string[];
   readonly routine: readonly string[];
 }
@@ -40,7 +42,7 @@ export function groupNotes(notes: readonly string[] = []): NotesByLevel {
     notes.flatMap((note) => (note.startsWith(prefix) ? note.slice(prefix.length) : []));
   return {
     warnings: withPrefix(warningPrefix),
-    exits: withPrefix(exitPrefix),
+    listed: notes.filter((note) => listPrefix.test(note)),
     notTested: withPrefix(notTestedPrefix),
     routine: notes.filter((note) => !anyPrefix.test(note)),
   };

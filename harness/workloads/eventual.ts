@@ -91,7 +91,7 @@ export const gCounter = judgedBy(
   (describe) => replicaCheckers("counter", describe),
 );
 
-const duplicatedDelivery = { kind: "warning", text: "a value was delivered more than once, which total-queue allows" } as const;
+const duplicatedDelivery = { code: "warning", text: "a value was delivered more than once, which total-queue allows" } as const;
 
 export const totalQueue = judgedBy(
   "total-queue",
@@ -108,7 +108,7 @@ export const totalQueue = judgedBy(
       ({ history }) => {
         const checked = checkTotalQueue(history);
         const times = checked.figures?.["duplicated"] ?? 0;
-        const result = times === 0 ? checked : { ...checked, remarks: [{ ...duplicatedDelivery, times }] };
+        const result = times === 0 ? checked : { ...checked, observations: [{ ...duplicatedDelivery, times }] };
         if (history.some(({ input }) => input.f === "drain")) return result;
         // The run ended early, so what has not come out may still be in the queue.
         const anomalies = result.anomalies.filter(({ name }) => name !== "lost");

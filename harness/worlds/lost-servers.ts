@@ -4,9 +4,9 @@
  */
 
 import type { Op } from "../check/checkers/recording.ts";
+import type { Observation } from "../observations/observation.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
-import type { Remark } from "../sim/model/remarks.ts";
 import { firstEffects } from "./outages.ts";
 import type { Plan } from "./scenario.ts";
 import type { Setup } from "./world.ts";
@@ -21,12 +21,12 @@ const minAlternations = 3;
 const kindOf = ({ op }: ClientOperation): string => (op as Op).f;
 
 /** A warning for each server that has failed every operation of some kind since the faults ended. */
-export function lostServers(setup: Setup, plan: Plan, cluster: Cluster): Remark[] {
+export function lostServers(setup: Setup, plan: Plan, cluster: Cluster): Observation[] {
   const calmUs = endOfFaults(setup, plan, cluster);
   const late = cluster.operations.filter(({ receiver, invokedAtUs }) => invokedAtUs >= calmUs && typeof receiver === "string");
   if (late.filter(({ outcome }) => outcome !== "ok").length < minFailures) return [];
   const onsetsUs = firstEffects(setup, plan, cluster.firstEffectsUs);
-  const remarks: Remark[] = [];
+  const observations: Observation[] = [];
   for (const kind of new Set(late.map(kindOf))) {
     const successes = cluster.operations.filter((one) => one.outcome === "ok" && kindOf(one) === kind);
     for (const { id } of setup.scenario.servers) {
@@ -37,10 +37,10 @@ export function lostServers(setup: Setup, plan: Plan, cluster: Cluster): Remark[
       const othersServe = successes.some(({ invoked }) => first.invoked < invoked && invoked < last.invoked);
       if (!othersServe || !hasSharedWork(id, successes, onsetsUs)) continue;
       const text = `after the faults had ended, ${id} never served "${kind}" again, although other servers did`;
-      remarks.push({ kind: "warning", text, ...(last.reason !== undefined && { example: last.reason }) });
+      observations.push({ code: "warning", text, ...(last.reason !== undefined && { example: last.reason }) });
     }
   }
-  return remarks;
+  return observations;
 }
 
 /** In µs. Infinity if no fault had an effect, or if one may keep a server from ever serving again. */

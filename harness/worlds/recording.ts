@@ -17,7 +17,7 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
   const steps = cluster.steps.coverage;
   const serverRequests = countRequests(setup.scenario, cluster);
   const lost = settled?.waitingClients.length === 0 ? lostServers(setup, plan, cluster) : [];
-  const remarks = [...(settled?.remarks ?? []), ...lost];
+  const observations = [...(settled?.observations ?? []), ...lost];
   const withServer = (operation: ClientOperation): RecordedOperation => ({
     ...recordedOperation(operation),
     sentTo: soleServerOf(operation, cluster),
@@ -25,7 +25,7 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
   return {
     history: operations.map(serverRequests !== undefined && cluster.routes.areUsed ? withServer : recordedOperation),
     ...(serverRequests && { serverRequests }),
-    ...(remarks.length > 0 && { remarks }),
+    ...(observations.length > 0 && { observations }),
     ...(maintenance.length > 0 && { maintenance: maintenance.map(recordedOperation) }),
     ...(hasOneRole(setup) && { servers: operations.map(({ heardFrom }) => heardFrom ?? undefined) }),
     trace: cluster.trace,

@@ -1,9 +1,11 @@
 /** A loaded scenario: checked against the catalogue, with durations in microseconds and all defaults filled in. Plain JSON. */
 
-import type { Observation } from "../alerts/monitoring/settings.ts";
+import type { Monitoring } from "../alerts/monitoring/settings.ts";
 import type { InvariantShape } from "../check/invariants/shapes.ts";
 import type { Disruption, RowName } from "../check/servers/disruptions.ts";
 import type { ContainerTraits, PlannedFault, PlannedMoment } from "../faults/fault.ts";
+import type { Allowance } from "../observations/allow.ts";
+import type { Observation } from "../observations/observation.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
 import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
@@ -153,8 +155,10 @@ export interface Scenario {
   /** The names that it had before: of the file, the case, or both. */
   readonly aliases?: readonly ScenarioName[];
   readonly description: string;
-  /** Remarks on how the file was read. Reports show them. */
+  /** Notes on how the file was read. Reports show them. */
   readonly notes?: readonly string[];
+  /** What was observed when the file was read. Every run has these observations. */
+  readonly observations?: readonly Observation[];
   /** What its faults leave untested. Reports show these notes only if no run fails. */
   readonly notesOnPass?: readonly string[];
   /** The claim that the cases of its file test. */
@@ -226,7 +230,7 @@ export interface Scenario {
   /** The key `date`, and what machines add to their clocks so that a run begins then. */
   readonly date?: { readonly written: string; readonly epochMs: number };
   /** The keys `observe` and `alerts`, with the rules of their files. */
-  readonly observe?: Observation;
+  readonly observe?: Monitoring;
   readonly faults: readonly FaultItem[];
   /** The search may stretch one outage of a run to this length. Absent: only `tolerated` has long outages. */
   readonly longestOutageUs?: number;
@@ -240,6 +244,8 @@ export interface Scenario {
   readonly knownAssertions?: readonly string[];
   /** The other findings that do not decide a run. They change no plan. */
   readonly knownFindings?: readonly FindingId[];
+  /** The observations that do not prevent a pass. */
+  readonly allow?: readonly Allowance[];
   readonly expect: Expectation;
   /** The least share of planned operations that must get a response (ok or fail) over the campaign, in ppm. */
   readonly require: {

@@ -14,8 +14,8 @@
  */
 
 import type { Settled } from "../check/checkers/recording.ts";
+import type { Observation } from "../observations/observation.ts";
 import type { Cluster } from "../sim/index.ts";
-import type { Remark } from "../sim/model/remarks.ts";
 import type { Op } from "../workloads/workload.ts";
 import { type FinalRequestOptions, FinalRequests } from "./final-requests.ts";
 import { makeLastReads } from "./last-reads.ts";
@@ -29,7 +29,7 @@ export interface SettleOptions extends FinalRequestOptions, Pick<RunChoices, "en
   readonly skippedQuietUs?: number;
 }
 
-const lateRecovery: Remark = { kind: "warning", text: "clients waited longer than `settle` for a response" };
+const lateRecovery: Observation = { code: "warning", text: "clients waited longer than `settle` for a response" };
 
 /** Runs the end in the order that the options name. The result lists the clients that got no response. */
 export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settled {
@@ -90,7 +90,7 @@ class EndSteps {
   private readonly cluster: Cluster;
   private readonly options: SettleOptions;
   private readonly skippedQuietUs: number;
-  private readonly remarks: Remark[] = [];
+  private readonly observations: Observation[] = [];
   private knownRequests: FinalRequests | undefined;
 
   constructor(setup: Setup, cluster: Cluster, options: SettleOptions) {
@@ -130,8 +130,8 @@ class EndSteps {
     const beganUs = cluster.nowUs;
     const standbys = requests.findStandbys(reads);
     for (const server of standbys)
-      this.remarks.push({
-        kind: "warning",
+      this.observations.push({
+        code: "warning",
         text: `${server} failed the last reads as a standby would, so its data was not checked`,
       });
 
@@ -179,7 +179,11 @@ class EndSteps {
     if (ofEachServer !== undefined && lacksResponse(ofEachServer)) return ofEachServer;
 
     this.cluster.runWhileAwaited(asksEachServer ? this.deadlineUs() : endUs);
-    const remarks = [...this.remarks, ...(ofEachServer?.remarks ?? []), ...(requests.isLate ? [lateRecovery] : [])];
-    return { ...sent, ...ofEachServer, ...(remarks.length > 0 && { remarks }) };
+    const observations = [
+      ...this.observations,
+      ...(ofEachServer?.observations ?? []),
+      ...(requests.isLate ? [lateRecovery] : []),
+    ];
+    return { ...sent, ...ofEachServer, ...(observations.length > 0 && { observations }) };
   }
 }

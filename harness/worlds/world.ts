@@ -2,6 +2,7 @@
 
 import type { Recording, WorldKind } from "../check/checkers/recording.ts";
 import type { ContainerTraits, Fault } from "../faults/fault.ts";
+import type { Observation } from "../observations/observation.ts";
 import type { Invariant, Mutant, NodeId, Protocol, Tolerance } from "../protocol.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
@@ -85,8 +86,10 @@ export interface System extends Protocol, ServerSystem {
   readonly world?: World;
   /** Whether its servers are devices, at which the operations of any workload are made. See `localRequests` of ClusterOptions. */
   readonly hasLocalRequests?: boolean;
-  /** Remarks on how it was set up, such as the migrations that were applied. Reports show them. */
+  /** Notes on how it was set up, such as the migrations that were applied. Reports show them. */
   readonly notes?: readonly string[];
+  /** What was observed when it was set up. Every run has these observations. */
+  readonly observations?: readonly Observation[];
   /** Why it cannot run on this computer, and what to do about that. Its scenarios are then skipped, which with `isError` is no pass. */
   readonly unavailable?: { readonly reason: string; readonly isError: boolean } | undefined;
   /** Loads what only its runs need, such as a database engine. A thread must await this once before it makes a run. */

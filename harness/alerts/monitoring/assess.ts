@@ -17,7 +17,7 @@ import type { Detecting } from "./detectors.ts";
 import { attemptsOf, type Episode, episodesOf, isBad, usualSuffering } from "./harm.ts";
 import { Provability } from "./provable.ts";
 import type { AlertScore, Scores } from "./scores.ts";
-import { type Demand, expectationOf, type Observation, type Suffering, scrapeMs } from "./settings.ts";
+import { type Demand, expectationOf, type Monitoring, type Suffering, scrapeMs } from "./settings.ts";
 import { type Watched, watch } from "./watch.ts";
 
 /** All rules of one name. */
@@ -32,7 +32,7 @@ export interface AssessedAlert extends AlertTimeline {
 }
 
 export interface Assessment {
-  readonly observation: Observation;
+  readonly observation: Monitoring;
   readonly detecting: Detecting;
   readonly monitorData: Watched;
   /** The alerts that reached Alertmanager. Undefined without its configuration. */
@@ -54,7 +54,7 @@ export function readyMsOf({ history }: Recording): number {
   return history.reduce((first, { invokedAtUs }) => (invokedAtUs >= 0 ? Math.min(first, invokedAtUs / 1_000) : first), Infinity);
 }
 
-export function assess(observation: Observation, detecting: Detecting, recording: Recording): Assessment {
+export function assess(observation: Monitoring, detecting: Detecting, recording: Recording): Assessment {
   const { log, faults, untilMs } = recording.monitored!;
   const { originMs, evaluateMs, detectors } = observation;
   const everyMs = scrapeMs(observation);

@@ -6,7 +6,7 @@ import { formatMs } from "../promql/numbers.ts";
 import { parse } from "../promql/parse.ts";
 import type { Rule, RuleGroup } from "../promql/rule-file.ts";
 import { resourceFigure } from "./provable.ts";
-import { type Detector, type Observation, scrapeMs } from "./settings.ts";
+import { type Detector, type Monitoring, scrapeMs } from "./settings.ts";
 import type { Watched } from "./watch.ts";
 
 interface Range {
@@ -34,7 +34,7 @@ const never: Range = { least: 0, most: 0 };
 /** Which node leads differs from run to run, so a range holds for all nodes of a job. */
 const anyNode = projection("all but", ["instance", "__name__"]);
 
-export function detectingOf(observation: Observation, learned: (detector: Detector) => Ranges): Detecting {
+export function detectingOf(observation: Monitoring, learned: (detector: Detector) => Ranges): Detecting {
   const { evaluateMs, originMs } = observation;
   const ranges = new Map<Rule, ReadonlyMap<string, Range>>();
   const rules = observation.detectors.flatMap((detector): Rule[] => {
@@ -77,7 +77,7 @@ export function detectingOf(observation: Observation, learned: (detector: Detect
   };
 }
 
-function warmMs(observation: Observation): number {
+function warmMs(observation: Monitoring): number {
   return (scrapesInWindow + 1) * scrapeMs(observation);
 }
 
@@ -96,7 +96,7 @@ export function signalsOf({ types, store }: Pick<Watched, "types" | "store">, ev
 
 /** The least and the greatest value of each signal in these runs, which have no faults. */
 export function learn(
-  observation: Observation,
+  observation: Monitoring,
   detector: Detector,
   healthy: readonly { readonly watched: Watched; readonly untilMs: number }[],
 ): Ranges {

@@ -3,11 +3,11 @@
 import type { MonitorEntry } from "../../check/checkers/recording.ts";
 import type { Context, NodeId } from "../../protocol.ts";
 import type { MachineNode } from "../../sim/servers/machine.ts";
-import type { Observation, ScrapeJob } from "./settings.ts";
+import type { Monitoring, ScrapeJob } from "./settings.ts";
 
 /** What all incarnations of the monitor share in one run. */
 export interface MonitorRun {
-  readonly observation: Observation;
+  readonly observation: Monitoring;
   readonly log: MonitorEntry[];
   /** True time, in milliseconds from the start of the run. */
   nowMs(): number;

@@ -1,6 +1,6 @@
 /** Counts how well each alert did, in one run or in many. Scores of parts add up to those of the whole, in any order. Plain data. */
 
-import type { Observation } from "./settings.ts";
+import type { Monitoring } from "./settings.ts";
 
 export interface AlertScore {
   /** "rule", or the kind of a detector. */
@@ -72,7 +72,7 @@ function addScore(one: AlertScore, other: AlertScore): AlertScore {
 }
 
 /** That the runs show nothing about an alert which the scenario names, or about any alert at all. */
-export function unprovenSentence(scores: Scores | undefined, observation: Observation | undefined): string | undefined {
+export function unprovenSentence(scores: Scores | undefined, observation: Monitoring | undefined): string | undefined {
   const named = Object.entries(observation?.expectations ?? {}).flatMap(([name, one]) => (one === "ignored" ? [] : [name]));
   const unproven = scores?.alerts.filter(([, score]) => score.unproven === scores.runs) ?? [];
   const [first] = unproven.length === scores?.alerts.length ? unproven : unproven.filter(([name]) => named.includes(name));

@@ -12,7 +12,7 @@ export const alertsCheck = "alerts";
 export const originMsOf = (worldEpochMs = 0): number => worldEpochMs + wallClockAtStartUs / 1_000;
 
 /** When a run begins in exported files. An observed app's own spans and timestamps are in them, so it is then the time of its clocks. */
-export function exportedStartMs(observation: Observation | undefined): number {
+export function exportedStartMs(observation: Monitoring | undefined): number {
   const hasDate = observation !== undefined && observation.originMs > originMsOf();
   return hasDate ? observation.originMs : defaultEpochMs;
 }
@@ -64,7 +64,7 @@ export type Detector = { readonly name: string; readonly forMs: number } & (
   | { readonly kind: "learned"; readonly watch?: string; readonly seeds: number }
 );
 
-export interface Observation {
+export interface Monitoring {
   /** The name of the monitor node. */
   readonly node: string;
   /** What `time()` is at the start of a run: what the clocks of the nodes show then. */
@@ -84,11 +84,11 @@ export interface Observation {
   readonly written: { readonly observe: object; readonly alerts?: object };
 }
 
-export function expectationOf({ expectations, others }: Observation, name: string): AlertExpectation {
+export function expectationOf({ expectations, others }: Monitoring, name: string): AlertExpectation {
   return Object.hasOwn(expectations, name) ? expectations[name]! : others;
 }
 
 /** The longest time between two scrapes of a target. */
-export function scrapeMs({ jobs }: Pick<Observation, "jobs">): number {
+export function scrapeMs({ jobs }: Pick<Monitoring, "jobs">): number {
   return Math.max(...jobs.map(({ everyMs }) => everyMs));
 }

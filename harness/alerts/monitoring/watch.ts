@@ -7,7 +7,7 @@ import type { Labels } from "../promql/labels.ts";
 import type { RuleGroup } from "../promql/rule-file.ts";
 import { type Alert, RuleEvaluator, type RuleOptions } from "../promql/rules.ts";
 import { append, type Series, Store } from "../promql/store.ts";
-import { type Observation, scrapeMs } from "./settings.ts";
+import { type Monitoring, scrapeMs } from "./settings.ts";
 
 type Scrape = Extract<MonitorEntry, { kind: "scrape" }>;
 
@@ -70,7 +70,7 @@ export class Target {
 
 /** `readyMs`: when clients began. A scrape that fails earlier has met a system that was still starting, and does not count. */
 export function watch(
-  observation: Observation,
+  observation: Monitoring,
   log: readonly MonitorEntry[],
   readyMs: number,
   detecting?: { readonly group: RuleGroup } & Pick<RuleOptions, "keeps">,

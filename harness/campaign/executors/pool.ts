@@ -47,7 +47,7 @@ export interface PoolOptions {
   readonly onTableProgress?: ((scenario: Scenario, progress: TableProgress) => void) | undefined;
   /** Called when a search has seen a violation and has yet to confirm it; once, however many workers see it. */
   readonly onSuspicion?: ((scenario: Scenario, suspicion: Suspicion) => void) | undefined;
-  /** The caller reports the remarks of its campaigns, so the workers print no warnings. */
+  /** The caller reports the observations of its campaigns, so the workers print no warnings. */
   readonly reportsWarnings?: boolean | undefined;
   /** No later pool will load the same files, so the workers end with this one. */
   readonly endsWorkers?: boolean | undefined;

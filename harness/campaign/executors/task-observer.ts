@@ -1,5 +1,6 @@
 /** How a task learns of the clock and of interrupts, and reports what it finds before it has ended. */
 
+import type { Observation } from "../../observations/observation.ts";
 import type { Watch } from "../../run/failure/shrink/search.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import type { RunOptions, RunWatcher } from "../../run/simulate.ts";
@@ -28,8 +29,8 @@ export interface TaskObserver extends Watch {
   readonly watcher?: RunWatcher;
   /** Asked at each event of a batch. True gives up the current run, and the batch ends with the runs before it. */
   readonly abandoned?: () => boolean;
-  /** The warnings of all runs of the task so far, including dry runs and those of a search. */
-  readonly warnings?: ReadonlySet<string>;
+  /** What all runs of the task have noticed about the simulation, including dry runs and those of a search. */
+  readonly notices?: ReadonlyMap<string, Observation>;
   /** The time in ms since 1970. It must work inside a handler too. Without it, `untilMs` of a task never comes. */
   readonly nowMs?: () => number;
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { faults } from "../../faults/index.ts";
-import { RemarkTotals } from "../../run/metrics/remarks.ts";
+import { ObservationTotals } from "../../run/metrics/observations.ts";
 import { loadScenario } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import { TaskRunner } from "./task-runner.ts";
@@ -10,8 +10,8 @@ it("passes on a warning that none of a batch's runs has, without a count or a se
   const catalogue = { protocols, workloads, faults };
   const scenario = loadScenario("protocol: raft\nworkload: { key-value: { operations: 2, within: 1s } }", "x.yaml", catalogue);
   const task = { kind: "batch", scenario, firstSeed: 1, count: 2, bail: false, twice: false } as const;
-  const runs = new TaskRunner(catalogue).do(task, { warnings: new Set(["from a search"]) });
-  const totals = new RemarkTotals();
-  for (const { seed, remarks = [] } of runs) totals.add(seed, remarks);
-  expect(totals.data()).toEqual([{ kind: "warning", text: "from a search", times: 0, runs: 0 }]);
+  const runs = new TaskRunner(catalogue).do(task, { notices: new Map([["key", { code: "warning", text: "from a search" }]]) });
+  const totals = new ObservationTotals();
+  for (const { seed, observations = [] } of runs) totals.add(seed, observations);
+  expect(totals.data()).toEqual([{ code: "warning", text: "from a search", times: 0, runs: 0 }]);
 });

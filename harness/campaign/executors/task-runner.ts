@@ -1,5 +1,6 @@
 /** Does one task, synchronously, in the calling thread. A batch of seeds goes on to seed-loop.ts. */
 
+import { type Observation, observationKey } from "../../observations/observation.ts";
 import { analyse, type FailureAnalysis } from "../../run/failure/analysis.ts";
 import { failure, tracedForReport } from "../../run/failure/failure.ts";
 import { fingerprint, recurrence } from "../../run/failure/fingerprint.ts";
@@ -15,7 +16,6 @@ import { abandonable, stoppable } from "../../run/stoppable.ts";
 import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { setGuards } from "../../sim/contract/guards.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import { type CampaignKind, campaignKindOf } from "../kinds.ts";
 import { interned } from "./interned.ts";
@@ -42,8 +42,8 @@ export class TaskRunner {
   private kept: Prepared | undefined;
   /** The planning runs and dry runs of the last scenario that generates its plans. */
   private planning: { readonly key: string; readonly dryRuns: DryRuns } | undefined;
-  /** The warnings of a dry run that had no run to report them. The next run of the same scenario does. */
-  private heldWarnings: string[] = [];
+  /** The notices of a dry run that had no run to report them. The next run of the same scenario does. */
+  private heldNotices: Observation[] = [];
 
   constructor(catalogue: Catalogue) {
     this.catalogue = catalogue;
@@ -102,7 +102,7 @@ export class TaskRunner {
     this.withPlans(task, task.firstSeed, outside, (prepared) =>
       new SeedLoop(prepared, task, outside, this.firstRuns).addRunsTo(runs),
     );
-    return this.withWarnings(runs, outside);
+    return this.withNotices(runs, outside);
   }
 
   /** Does a task that only the scenario's kind of system has. */
@@ -111,8 +111,8 @@ export class TaskRunner {
     const withPlans: TaskContext["withPlans"] = (own, seed, work) => this.withPlans(own, seed, outside, work);
     const result = campaignKindOf(prepared).doTask(task, { prepared, catalogue: this.catalogue, outside, withPlans });
     if (!runsSeeds(task)) return result;
-    if (result !== undefined) return this.withWarnings([result as Run], outside)[0];
-    this.heldWarnings.push(...(outside.warnings ?? []));
+    if (result !== undefined) return this.withNotices([result as Run], outside)[0];
+    this.heldNotices.push(...(outside.notices?.values() ?? []));
     return undefined;
   }
 
@@ -147,13 +147,13 @@ export class TaskRunner {
     return result;
   }
 
-  /** Adds the warnings that no run has, such as those of planning, to the first run. */
-  private withWarnings(runs: Run[], outside: TaskObserver): Run[] {
+  /** Adds the notices that no run has, such as those of planning, to the first run. */
+  private withNotices(runs: Run[], outside: TaskObserver): Run[] {
     const [first, ...others] = runs;
-    const warnings = new Set([...this.heldWarnings.splice(0), ...(outside.warnings ?? [])]);
-    const uncounted = uncountedRemarks({ warnings }, runs);
+    const notices = [...this.heldNotices.splice(0), ...(outside.notices?.values() ?? [])];
+    const uncounted = uncountedObservations(notices, runs);
     if (first === undefined || uncounted.length === 0) return runs;
-    return [{ ...first, remarks: [...(first.remarks ?? []), ...uncounted] }, ...others];
+    return [{ ...first, observations: [...(first.observations ?? []), ...uncounted] }, ...others];
   }
 
   private search(task: SearchTask, outside: TaskObserver): Searched | undefined {
@@ -161,7 +161,7 @@ export class TaskRunner {
     const searched = announcing(outside, () =>
       searchUntil(this.prepared(task.scenario), task.seed, () => isPast(task.untilMs, outside), task.onlyDiscovers),
     );
-    return searched && { ...searched, remarks: uncountedRemarks(outside, []) };
+    return searched && { ...searched, observations: uncountedObservations([...(outside.notices?.values() ?? [])], []) };
   }
 
   private why({ scenario, futures, run }: WhyTask, { nowMs }: TaskObserver): FailureAnalysis {
@@ -178,7 +178,7 @@ export class TaskRunner {
     if (this.kept === undefined || this.key !== key) {
       this.kept = prepareSharing(interned(scenario), this.catalogue, this.dryRunsFor(scenario));
       this.key = key;
-      this.heldWarnings = [];
+      this.heldNotices = [];
     }
     return this.kept;
   }
@@ -192,10 +192,10 @@ export class TaskRunner {
   }
 }
 
-/** The task's warnings that none of these runs has. */
-function uncountedRemarks({ warnings = new Set() }: TaskObserver, runs: readonly Run[]): Remark[] {
-  const counted = new Set(runs.flatMap(({ remarks = [] }) => remarks.map(({ text }) => text)));
-  return [...warnings].filter((text) => !counted.has(text)).map((text) => ({ kind: "warning", text, times: 0 }));
+/** The notices that none of these runs has. */
+function uncountedObservations(notices: readonly Observation[], runs: readonly Run[]): Observation[] {
+  const counted = new Set(runs.flatMap(({ observations = [] }) => observations.map(observationKey)));
+  return notices.filter((one) => !counted.has(observationKey(one))).map((one) => ({ ...one, times: 0 }));
 }
 
 /** Does work that may include a search, and passes on its findings at once. Undefined after an interrupt. */

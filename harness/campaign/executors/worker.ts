@@ -6,6 +6,7 @@ import type { TableProgress } from "../../check/servers/disruptions.ts";
 import { threadData } from "../../hosts/common/thread-data.ts";
 import { shareTapeMemory } from "../../hosts/executables/tape/limits.ts";
 import { printing } from "../../hosts/machine/printing.ts";
+import { maxObservations, type Observation, observationKey } from "../../observations/observation.ts";
 import { describeForeignError } from "../../project/foreign-code.ts";
 import { catalogueFrom } from "../../project/load.ts";
 import { writeStacks } from "../../project/written-stacks.ts";
@@ -13,7 +14,6 @@ import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import { recordLateViolation } from "../../sim/contract/violation.ts";
 import { ContractError, setGuards } from "../../sim/index.ts";
-import { maxRemarks } from "../../sim/model/remarks.ts";
 import type { SimulationCosts } from "../../worlds/reasons.ts";
 import { FirstRun, type FirstRunEvent } from "../servers/first-run.ts";
 import { beatAt, heartOf, keepLine, keepWait, wideAt } from "./heartbeat.ts";
@@ -80,16 +80,16 @@ printing.onStage = (text) => firstRun.onStage(text);
 printing.onWait = (text, summary) => keepWait(heart, text, summary);
 printing.onProgress = () => void beats[beatAt.pulse]!++;
 
-/** The warnings of this job that were not printed. */
-const warnings = new Set<string>();
+/** What the runs of this job have noticed and not printed, by `observationKey`. */
+const notices = new Map<string, Observation>();
 
-function keepWarning(text: string): void {
-  if (warnings.size < maxRemarks) warnings.add(text);
+function keepNotice(observation: Observation): void {
+  if (notices.size < maxObservations) notices.set(observationKey(observation), observation);
 }
 
 async function load({ registry, own, reportsWarnings, shared }: WorkerSetting): Promise<ThisThread> {
   for (const [key, value] of shared) threadData.set(key, value);
-  if (reportsWarnings === true) printing.onWarning = keepWarning;
+  if (reportsWarnings === true) printing.onNotice = keepNotice;
   // Node.js would colour the message of a failed assertion, which enters digests and signatures. A worker has its own copy of the variables.
   delete process.env["FORCE_COLOR"];
   // The host of apps keeps the real clock and timers, so it comes before the traps.
@@ -159,7 +159,7 @@ const observer: TaskObserver = {
     beats[beatAt.operations] = operations;
     beats[beatAt.faults] = faults;
   },
-  warnings,
+  notices,
   abandoned: () => beats[beatAt.abandon] === 1,
   interrupted: () => Atomics.load(beats, beatAt.hurry) === 1,
 };
@@ -174,7 +174,7 @@ async function respond({ id, task, workers }: WorkerJob, loaded: Promise<ThisThr
     job = id;
     shareTapeMemory(workers);
     announced.clear();
-    warnings.clear();
+    notices.clear();
     begins(0);
     beats[beatAt.shrinkRuns] = 0;
     beats[beatAt.planning] = 0;
@@ -185,7 +185,7 @@ async function respond({ id, task, workers }: WorkerJob, loaded: Promise<ThisThr
     say({ id, result, costs });
   } catch (error) {
     // There will be no report, and a warning may explain the error.
-    for (const text of warnings) writeSync(2, `warning: ${text}\n`);
+    for (const { text } of notices.values()) writeSync(2, `warning: ${text}\n`);
     const thrown = describeForeignError(error);
     say(thrown === undefined ? { id, error: (error as Error).stack ?? String(error) } : { id, thrown });
   }

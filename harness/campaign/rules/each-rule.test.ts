@@ -154,6 +154,10 @@ const examples: Readonly<Record<string, readonly [Example, ...Example[]]>> = {
     { keys: tolerated, workload: { beginsWithoutFaults: true }, reason: "about them; seed 1 has no faults" },
     { keys: tolerated, runs: [missedKill, missedKill], reason: "none of 2 planned crashes had an effect" },
   ],
+  observedOutsideRuns: [
+    { runs: [{ observations: [{ code: "hung-request", text: "it hung", times: 0 }] }], reason: "prepared the search: it hung" },
+  ],
+  untestedDemands: [{ runs: [{ operationKinds: [["cas", 20, 0]] }], reason: '"cas" was sent 20 times' }],
   refusedChanges: [
     {
       keys: tolerated,

@@ -37,6 +37,6 @@ export function asBrokenSetUp({ violation: _, ...run }: Run): Run {
     unknownCode: run.unknownCode ?? "cannot-host",
     setUpEvidence: [...evidence, `\`seedquake replay\` with --seed ${run.seed} shows the whole run`],
     // The evidence has the exits.
-    remarks: (run.remarks ?? []).filter(({ kind }) => kind !== "exit"),
+    observations: (run.observations ?? []).filter(({ code }) => code !== "unplanned-exit"),
   };
 }

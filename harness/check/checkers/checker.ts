@@ -1,7 +1,7 @@
 /** The `Checker` interface: checks a recording, and returns a finding with its evidence. Each checker has its own file. */
 
 import type { Code } from "../../codes.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
+import type { Observation } from "../../observations/observation.ts";
 import type { Anomaly } from "../anomaly.ts";
 import type { Coverage, Unreached } from "../coverage.ts";
 import type { Op, Recording } from "./recording.ts";
@@ -31,7 +31,7 @@ export type Finding = {
   /** What the user should know whatever the verdict, such as what was left untested. Sentences without a stop. */
   readonly notes?: readonly string[];
   /** Like `notes`, but for events of this run, which reports show with a count and a seed. */
-  readonly remarks?: readonly Remark[];
+  readonly observations?: readonly Observation[];
   /** What a search that belongs to this checker has tested. It is the same for every run of a scenario. */
   readonly coverage?: Coverage;
   /** The reads and writes that this search could not make succeed. */

@@ -1,6 +1,6 @@
 /** Makes a checker of a function that looks for anomalies in a history. */
 
-import type { Remark } from "../../sim/model/remarks.ts";
+import type { Observation } from "../../observations/observation.ts";
 import type { Anomaly, ConsistencyResult } from "../anomaly.ts";
 import { isFinalRequest } from "../final-requests.ts";
 import { checkTransactions } from "../transactions/isolation.ts";
@@ -17,19 +17,19 @@ export type Describe = (op: Op, result: unknown) => string;
 export function anomalyChecker(
   about: Omit<Checker, "judge">,
   describe: Describe,
-  check: (recording: Recording) => ConsistencyResult & { readonly remarks?: readonly Remark[] },
+  check: (recording: Recording) => ConsistencyResult & { readonly observations?: readonly Observation[] },
 ): Checker {
   return {
     ...about,
     judge(recording) {
       const { history, endUs } = recording;
-      const { verdict, reason, anomalies, figures, remarks } = check(
+      const { verdict, reason, anomalies, figures, observations } = check(
         about.lastReads === undefined ? recording : untilLastReads(recording),
       );
       const stalenessMs = figures?.["stalenessMs"];
       const measured = {
         ...(stalenessMs !== undefined && { stalenessUs: Math.round(stalenessMs * 1_000) }),
-        ...(remarks && { remarks }),
+        ...(observations && { observations }),
       };
       const evidence = (): Evidence => anomalyEvidence(anomalies);
       if (verdict === "valid") return { verdict, sentence: reason, evidence, ...measured };

@@ -160,7 +160,7 @@ export interface Instruments {
 }
 
 /** What the instruments saw during a run. */
-export interface Observations {
+export interface Readings {
   readonly snapshots: readonly Snapshot[];
   /** By the id of the operation in the history. */
   readonly activities: ReadonlyMap<string, Activity>;

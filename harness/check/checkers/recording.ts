@@ -1,11 +1,11 @@
 /** The recording of one run: what a world returns, and all that checkers see. Plain data. */
 
+import type { Observation } from "../../observations/observation.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Stop } from "../../sim/model/budgets.ts";
 import type { ClockError } from "../../sim/model/clock-errors.ts";
 import type { DiskRead } from "../../sim/model/disk-reads.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
 import type { NodeState, Sample, TraceRecord } from "../../sim/model/trace.ts";
 import type { MutationSeen } from "../../sim/mutation/mutator.ts";
 import type { SilentCheck } from "../../sim/trace/monitors.ts";
@@ -45,7 +45,7 @@ export interface Settled {
     readonly needsNoFault: boolean;
   };
   /** On servers that failed their final requests, and may be correct. */
-  readonly remarks?: readonly Remark[];
+  readonly observations?: readonly Observation[];
   /** From the first final request until the last client got a response; absent when not all did. */
   readonly tookUs?: number;
   /** When the waiting clients were told to send. Default: at the heal. */
@@ -133,7 +133,7 @@ export interface Recording extends ServerRecording {
   /** The ids of the planned faults that requested membership changes, of which none was accepted. */
   readonly unacceptedFaults?: readonly string[];
   /** Warnings and unplanned exits; absent if there are none. */
-  readonly remarks?: readonly Remark[];
+  readonly observations?: readonly Observation[];
   /** When all faults ended. */
   readonly healAtUs: number;
   readonly endUs: number;

@@ -28,7 +28,7 @@ function converges(kind: ReplicatedType, describe: Describe, lastReads = oneRead
   return notingUnread(checker);
 }
 
-const lostWrites = { kind: "warning", text: "the last reads lack acknowledged updates, which replicas-agree allows" } as const;
+const lostWrites = { code: "warning", text: "the last reads lack acknowledged updates, which replicas-agree allows" } as const;
 
 /** For a store that may lose writes, as in a failover with asynchronous replication. On request. */
 export function replicasAgree(kind: ReplicatedType, describe: Describe, lastReads = oneRead): Checker {
@@ -45,7 +45,7 @@ export function replicasAgree(kind: ReplicatedType, describe: Describe, lastRead
     const result = checkAgreement(history, kind);
     const hasLastReads = history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok");
     const hasLost = result.verdict === "valid" && hasLastReads && checkConvergence(history, kind).verdict === "invalid";
-    return hasLost ? { ...result, remarks: [lostWrites] } : result;
+    return hasLost ? { ...result, observations: [lostWrites] } : result;
   });
   return onRequest(notingUnread(checker));
 }

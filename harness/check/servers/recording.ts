@@ -10,7 +10,7 @@ import type { Healthy } from "../../sim/servers/health.ts";
 import type { RunInputs } from "../../sim/servers/inputs.ts";
 import type { RoleLog } from "../../sim/servers/roles.ts";
 import type { StateChange } from "../../sim/servers/server-states.ts";
-import type { Observations } from "../checkers/instruments.ts";
+import type { Readings } from "../checkers/instruments.ts";
 import type { RecordedOperation } from "../checkers/operations.ts";
 
 /** For each server of the clients' role, the number of operations that reached it: those of the plan, and the final reads and requests. */
@@ -123,6 +123,6 @@ export interface ServerRecording {
   /** If Linux servers never got ready or served nothing, although no fault had an effect: that sentence, and lines of evidence. */
   readonly brokenSetUp?: readonly string[];
   /** Only for a workload that uses instruments, in a world that has them. */
-  readonly observations?: Observations;
+  readonly readings?: Readings;
   readonly migrationWaits?: readonly MigrationWait[];
 }

@@ -14,11 +14,11 @@ export function responses(isRequired: boolean): Checker {
       const [first] = hungRequests;
       if (first === undefined) return valid;
       if (!isRequired) {
-        const remarks = hungRequests.map(({ node }) => ({
-          kind: "warning" as const,
+        const observations = hungRequests.map(({ node }) => ({
+          code: "warning" as const,
           text: `${node} never responded to a request, although it kept running and the faults had ended; add "${responsesCheck}" to \`check\` to make this a violation with a report`,
         }));
-        return { verdict: "valid", remarks };
+        return { verdict: "valid", observations };
       }
       const { node, client, operation, request, receivedAtUs, waitedUs } = first;
       const others = hungRequests.length > 1 ? ` (${hungRequests.length} requests hang in all)` : "";

@@ -11,8 +11,8 @@ export function endedSessionsIn({ history, withoutFaults }: Pick<Recording, "his
   return history.filter((one) => showsEndedSession(one) && one.invokedAtUs < untilUs);
 }
 
-const expiryRemark = {
-  kind: "warning",
+const expiryObservation = {
+  code: "warning",
   text: "sessions also expire without faults, and from then on it was not checked whether a fault ends one; give them a longer life",
 } as const;
 
@@ -24,7 +24,7 @@ export const sessionsLast: Checker = {
     const { history, withoutFaults } = recording;
     const [first] = endedSessionsIn(recording);
     if (first === undefined)
-      return withoutFaults?.sessionsLastUs === undefined ? valid : { verdict: "valid", remarks: [expiryRemark] };
+      return withoutFaults?.sessionsLastUs === undefined ? valid : { verdict: "valid", observations: [expiryObservation] };
     const { client, reason, invokedAtUs } = first;
     const sentence = `${client} was logged out at ${formatUs(invokedAtUs)}, although a new log-in worked, and its session lasts without faults (${reason})`;
     return {

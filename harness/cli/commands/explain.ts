@@ -1,6 +1,8 @@
 /** seedquake explain: what a message of seedquake means, its usual causes, and what to do. */
 
 import { readFileSync } from "node:fs";
+import { type ObservationCode, observationCodes, observationRows } from "../../observations/codes/index.ts";
+import { preventsPass, results } from "../../observations/results.ts";
 import { type Explanation, type ExplanationGroup, parseExplanations } from "../../report/explain/explanations.ts";
 import { explanationsOf } from "../../report/explain/pasted.ts";
 import { wrapped } from "../../report/words/wrap.ts";
@@ -34,6 +36,11 @@ function explain(words: readonly string[]): number {
   const explanations = groups.flatMap((group) => group.explanations);
   if (words.length === 0) {
     for (const line of listCodes(groups)) out(line);
+    return exit.asExpected;
+  }
+  const observed = words.flatMap((word) => observationCodes.find((code) => code === word.toLowerCase()) ?? []);
+  if (observed.length === words.length) {
+    out(observed.map(formatObservation).join("\n\n"));
     return exit.asExpected;
   }
   out(findExplanations(words, explanations).map(formatExplanation).join("\n\n"));
@@ -87,5 +94,19 @@ function formatExplanation({ code, title, means, causes, todo, example }: Explan
     "",
     "For example",
     ...wrapped(example, "  ", "  ", width).map((line) => paint("dim", line)),
+  ].join("\n");
+}
+
+function formatObservation(code: ObservationCode): string {
+  const { class: observed, means, place } = observationRows[code];
+  const where = place === undefined ? "" : ` To accept it at one place only, write { code: ${code}, at: ... } with ${place}.`;
+  const accept = preventsPass(observed) ? ` To accept it, add \`allow: [${code}]\` to the scenario.${where}` : "";
+  const result = `The result is ${results[observed].result}.${accept}`;
+  return [
+    `${paint("bold", code)}: an observation`,
+    "",
+    ...wrapped(means, "", "", width),
+    "",
+    ...wrapped(result, "", "", width),
   ].join("\n");
 }

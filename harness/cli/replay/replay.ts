@@ -6,6 +6,8 @@ import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
+import { classOf } from "../../observations/allow.ts";
+import { type Classified, observationNotes } from "../../observations/notes.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
 import { mayBeEdited } from "../../report/edited-folders.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
@@ -16,7 +18,7 @@ import { readAnalysis } from "../../report/reporters/summary-schema.ts";
 import { lastLinesOf } from "../../report/servers/failure/last-lines.ts";
 import { correlationLines, scoreLines } from "../../report/telemetry/index.ts";
 import { shrinkCommand } from "../../report/words/names.ts";
-import { withExample } from "../../report/words/sentences.ts";
+import { testedLines } from "../../report/words/tested.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
@@ -39,7 +41,6 @@ import {
 import { failureRecordSchema } from "../../scenario/saved-runs.ts";
 import { edition, isFromOtherEdition } from "../../scenario/stored/edition.ts";
 import { isLate, parseMutation } from "../../sim/index.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
 import { addIsolationFlag } from "../consent.ts";
 import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
@@ -259,7 +260,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       if (isNew === true) out(`new file  ${inFolder(how.out, reported.folder, "counterexample.yaml")}`);
     }
     for (const note of scenario.notes ?? []) out(`note: ${note}`);
-    for (const remark of bare.remarks ?? []) out(remarkLine(remark));
+    for (const line of observationLines(scenario, bare)) out(line);
     if (changed !== undefined) out(`note: ${visible(changed)}`);
     if (traced.digest !== bare.digest && violation?.check !== "determinism") {
       complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");
@@ -316,7 +317,9 @@ function statusWithoutViolation({ expect }: Scenario, isOverLimit: boolean, isVa
   return isValid ? exit.asExpected : exit.undecided;
 }
 
-function remarkLine(remark: Remark): string {
-  const label = remark.kind === "exit" ? "unplanned exit" : remark.kind;
-  return visible(`${label}: ${withExample(remark)}`);
+function observationLines({ allow }: Scenario, { observations = [], verdict }: Run): string[] {
+  const classified = observations.map((one) => ({ ...one, class: classOf(one, allow) }));
+  // One run is not meant to test all that its scenario demands.
+  const ofRun = classified.map((one): Classified => (one.class === "untested" ? { ...one, class: "gap" } : one));
+  return testedLines({ notes: observationNotes(ofRun, allow, verdict === "valid") });
 }

@@ -2,13 +2,23 @@ import { expect, it } from "vitest";
 import { z } from "zod";
 import { HarmlessKeys } from "../../hosts/images/unread-keys.ts";
 import { expectGenerated } from "../testing/transcripts.ts";
-import { baselineRulesText, clientsTable, composeTables, keysTable, kubernetesTables } from "./tables.ts";
+import {
+  baselineRulesText,
+  clientsTable,
+  composeTables,
+  keysTable,
+  kubernetesTables,
+  observationsTable,
+  resultsTable,
+} from "./tables.ts";
 
 it.each([
   ["clients.md", "clients", clientsTable],
   ["compose.md", "compose-keys", composeTables],
   ["kubernetes.md", "kubernetes-keys", kubernetesTables],
   ["baseline.md", "baseline-rules", baselineRulesText],
+  ["observations.md", "results", resultsTable],
+  ["observations.md", "observations", observationsTable],
 ])("the table in docs/reference/%s is current (SEEDQUAKE_UPDATE=1 rewrites it)", (page, name, generate) => {
   expectGenerated(`docs/reference/${page}`, name, generate());
 });

@@ -9,6 +9,8 @@ import { fieldRemedies } from "../../hosts/containers/kubernetes/manifests/probl
 import { harmlessFields, inertKinds, schemas } from "../../hosts/containers/kubernetes/manifests/schema.ts";
 import { harmlessKeys, project, remedies } from "../../hosts/images/compose/model.ts";
 import { coreOf, type HarmlessKeys } from "../../hosts/images/unread-keys.ts";
+import { observationCodes, observationRows } from "../../observations/codes/index.ts";
+import { results } from "../../observations/results.ts";
 
 const code = (text: string): string => `\`${text}\``;
 const codeList = (names: Iterable<string>): string => [...names].map(code).join(", ");
@@ -104,4 +106,19 @@ export function baselineRulesText(): string {
     return `\n### ${code(name)}\n\n**${status[0]!.toUpperCase()}${status.slice(1)}.** ${when}\n\n- For example: ${history}\n- What to do: ${next}.\n`;
   });
   return table(["rule", "result"], rows) + sections.join("");
+}
+
+export function resultsTable(): string {
+  const rows = Object.entries(results).map(([name, { when, result }]) => [code(name), when, result]);
+  return table(["class", "observation", "result"], rows);
+}
+
+/** In the order of their classes. */
+export function observationsTable(): string {
+  const rows = Object.keys(results).flatMap((name) =>
+    observationCodes
+      .filter((one) => observationRows[one].class === name)
+      .map((one) => [code(one), code(name), observationRows[one].means, observationRows[one].place ?? ""]),
+  );
+  return table(["code", "class", "meaning", "place"], rows);
 }

@@ -66,6 +66,6 @@ it.each([
     const recovery = { ...noRecovery, lateRequests: { restarted: ["n1"], failures } };
     return { recording: { endUs: 1 } as PlayedRecording, recovery, followsShortTimeout: false };
   };
-  const { remarks = [] } = confirmStall(runOnce, setup, plan, 1, {});
-  expect(remarks.map(({ example }) => example)).toEqual(examples);
+  const { observations = [] } = confirmStall(runOnce, setup, plan, 1, {});
+  expect(observations.map(({ example }) => example)).toEqual(examples);
 });

@@ -1,8 +1,8 @@
 /** Confirms a failure to recover before the servers are blamed for it: nothing that seedquake itself has chosen may be its cause. */
 
 import { isFinalRequest } from "../../check/final-requests.ts";
+import type { Observation } from "../../observations/observation.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
 import { linuxTimeoutUs } from "../../sim/servers/health.ts";
 import { forReason } from "../../worlds/reasons.ts";
 import type { Plan } from "../../worlds/scenario.ts";
@@ -40,7 +40,7 @@ const controlDateStepMs = 3_671_000;
 const minCalmShare = 1 / 4;
 
 const recoveredWithLinuxTimeouts = {
-  kind: "warning",
+  code: "warning",
   text: "the servers stalled after a TCP connection had timed out within 5 s, and recovered when the run was repeated with Linux's timeouts; to test the short timeout, set `network: { stream-timeout: 5s }`",
 } as const;
 
@@ -72,11 +72,11 @@ function confirm(runOnce: RunOnce, first: Trial, original: Given): PlayedRecordi
   const { setup, plan, seed, options } = given;
   const { recording } = trial;
   if (!trial.followsShortTimeout || options.hasViolation?.(recording) === true)
-    return withRemark(confirmFailingRequests(runOnce, recording, given), confirmFailures(runOnce, trial, given));
+    return withObservation(confirmFailingRequests(runOnce, recording, given), confirmFailures(runOnce, trial, given));
   const scenario = { ...setup.scenario, streamTimeoutUs: linuxTimeoutUs };
   const lenient = runOnce({ ...setup, scenario }, plan, seed, options).recording;
   const hasRecovered = lenient.stop === undefined && lenient.settled?.waitingClients.length === 0;
-  return hasRecovered ? withRemark(lenient, recoveredWithLinuxTimeouts) : confirmFailingRequests(runOnce, recording, given);
+  return hasRecovered ? withObservation(lenient, recoveredWithLinuxTimeouts) : confirmFailingRequests(runOnce, recording, given);
 }
 
 /** Repeats the requests to a service without the faults, since their number alone may make them fail. */
@@ -98,8 +98,8 @@ function confirmFailingRequests(runOnce: RunOnce, recording: PlayedRecording, gi
   return { ...recording, settled: { ...settled, failing: { ...settled.failing, needsNoFault } } };
 }
 
-function withRemark(recording: PlayedRecording, remark: Remark | undefined): PlayedRecording {
-  return remark === undefined ? recording : { ...recording, remarks: [...(recording.remarks ?? []), remark] };
+function withObservation(recording: PlayedRecording, observation: Observation | undefined): PlayedRecording {
+  return observation === undefined ? recording : { ...recording, observations: [...(recording.observations ?? []), observation] };
 }
 
 /** The description comes from one idle start. What a control run lacks too was not lost through a fault, so the run is repeated without requiring it. */
@@ -119,14 +119,14 @@ function confirmWithControls(runOnce: RunOnce, first: Trial, original: Given): [
 }
 
 /** The warning about frequent failures after the watch, unless a control run has those too. */
-function confirmFailures(runOnce: RunOnce, trial: Trial, given: Given): Remark | undefined {
+function confirmFailures(runOnce: RunOnce, trial: Trial, given: Given): Observation | undefined {
   const failures = trial.recovery.lateRequests?.failures;
   if (failures === undefined) return undefined;
   const control = runControl(runOnce, trial, given, 0).recovery.lateRequests;
   if (control === undefined || control.failures !== undefined) return undefined;
   const { server, failed, sent } = failures;
   return {
-    kind: "warning",
+    code: "warning",
     text: "long after a restart, many requests failed that succeed without faults",
     example: `${failed} of ${sent} requests${server === undefined ? "" : ` to ${server}`}`,
   };

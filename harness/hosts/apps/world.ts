@@ -8,8 +8,8 @@ import { learnFromTrace, masked } from "../common/masked-recording.ts";
 import { beginRunSecrets } from "../common/run-secrets.ts";
 import { realRoundTrips } from "../executables/stub/real-process.ts";
 import { reusingProcesses } from "../executables/tape/reuse.ts";
-import { withRemarks } from "../machine/activity.ts";
 import { datagramType } from "../machine/network/segment.ts";
+import { withObservations } from "../machine/observed.ts";
 import { confirmingDeadlocks } from "./deadlocks.ts";
 import { HostedRun } from "./hosted-run.ts";
 import type { Hosting } from "./hosting.ts";
@@ -63,7 +63,7 @@ export function worldOfApp(hosting?: Hosting): World {
         recovery = noRecovery;
         beginRunSecrets();
         hosted = new HostedRun(setup, plan, seed, options, hosting);
-        return withRemarks(() => hosted!.run());
+        return withObservations(() => hosted!.run());
       });
     } finally {
       countRoundTrips(realRoundTrips() - earlierTrips);

@@ -4,10 +4,10 @@ import type { PlayedRecording } from "../../worlds/world.ts";
 import { masked } from "./masked-recording.ts";
 
 it("keeps the name of a server in a remark, although a secret is a part of it", () => {
-  const remarks = [{ kind: "warning", text: "inventory-db-0 cannot open inventory" }] as const;
-  const recording: Partial<PlayedRecording> = { trace: [], history: [], remarks };
+  const observations = [{ code: "warning", text: "inventory-db-0 cannot open inventory" }] as const;
+  const recording: Partial<PlayedRecording> = { trace: [], history: [], observations };
   const { mask } = new Secrets([{ DB: "inventory" }]);
-  const textWith = (names: string[]): string => masked(recording as PlayedRecording, mask, names).remarks![0]!.text;
+  const textWith = (names: string[]): string => masked(recording as PlayedRecording, mask, names).observations![0]!.text;
   expect(textWith([])).toBe("$DB-db-0 cannot open $DB");
   expect(textWith(["inventory-db-0"])).toBe("inventory-db-0 cannot open $DB");
 });

@@ -1,5 +1,6 @@
 /** Masks what a run has recorded, before checkers quote it and signatures are made of it. */
 
+import type { Observation } from "../../observations/observation.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { DataMask } from "../../text/masked-values.ts";
 import { type Mask, withNames } from "../../text/secrets.ts";
@@ -12,7 +13,7 @@ type Recording = ReturnType<World["run"]>;
 const said = ["message", "more", "name", "request", "data", "value", "text", "result", "error", "output", "sentence"];
 
 /**
- * The responses in the history stay as they are until the checkers have judged them: see run/secrets.ts. Remarks keep the `names` of
+ * The responses in the history stay as they are until the checkers have judged them: see run/secrets.ts. Observations keep the `names` of
  * servers and roles.
  */
 export function masked(recording: Recording, mask: Mask, names: readonly string[] = []): Recording {
@@ -21,11 +22,20 @@ export function masked(recording: Recording, mask: Mask, names: readonly string[
     Object.fromEntries(
       Object.entries(record).map(([key, field]) => [key, said.includes(key) ? data.value(field) : field]),
     ) as never;
-  const { trace, history, stop, facts, hostLimit, remarks } = recording;
+  const inText = (text: string): string => withNames(mask(text), names, mask);
+  const inObservation = ({ text, example, item, place, data: values, ...rest }: Observation): Observation => ({
+    ...rest,
+    text: inText(text),
+    ...(example !== undefined && { example: inText(example) }),
+    ...(item !== undefined && { item: inText(item) }),
+    ...(place !== undefined && { place: inText(place) }),
+    ...(values && { data: data.value(values) as typeof values }),
+  });
+  const { trace, history, stop, facts, hostLimit, observations } = recording;
   return {
     ...recording,
     ...(hostLimit !== undefined && { hostLimit: mask(hostLimit) }),
-    ...(remarks && { remarks: remarks.map((remark) => ({ ...remark, text: withNames(mask(remark.text), names, mask) })) }),
+    ...(observations && { observations: observations.map(inObservation) }),
     trace: trace.map(inRecord),
     history: history.map((operation) =>
       operation.reason === undefined ? operation : { ...operation, reason: mask(operation.reason) },

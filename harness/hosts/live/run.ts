@@ -13,7 +13,7 @@ import { describeServers } from "../apps/lifetime/description.ts";
 import { Recovery } from "../apps/lifetime/recovery.ts";
 import type { WatchedServer } from "../apps/lifetime/servers.ts";
 import { runInfoOf } from "../common/run-info.ts";
-import { withRemarks } from "../machine/activity.ts";
+import { withObservations } from "../machine/observed.ts";
 import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
 import type { LiveCluster } from "./cluster.ts";
 import { findUnsetVariable, resolveVariables } from "./environment.ts";
@@ -114,12 +114,12 @@ export function runLive(setup: Setup, plan: Plan, seed: number, given: WorldOpti
     run.cluster.takesRequests = staging.takesRequests ?? ((node) => remote.listening.get(node) !== false);
     const phases = (): Recording =>
       given.purpose?.kind === "describe" ? describe(setup, run, remote) : runPhases(setup, run, remote);
-    const recording = withRemarks(() => run.perform(phases));
+    const recording = withObservations(() => run.perform(phases));
     return {
       ...recording,
       overloaded: overloadOf(cluster!),
       restarts,
-      ...(instruments && { observations: instruments.observations }),
+      ...(instruments && { readings: instruments.readings }),
     };
   } finally {
     remote.close();

@@ -1,13 +1,11 @@
-/** Counts what the machines of a run do: their remarks and, for Linux servers, their facts, log patterns, covered code and work. */
+/** Counts what the machines of a run do, for Linux servers: their facts, log patterns, covered code and work. */
 
-import type { Recording } from "../../check/checkers/recording.ts";
+import type { ObservedDetails } from "../../observations/observation.ts";
 import { hashText } from "../../sim/core/chance.ts";
-import { maxRemarks, type Remark, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
 import type { ConnectionAttempt, HalfOpenConnection, ServerActivity } from "../../sim/servers/activity.ts";
-
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
-
 import { AssertionTally } from "./assertion-tally.ts";
+import { recordObservation, withoutObservations } from "./observed.ts";
 
 /** The usual CPU time of each, in µs. The first is that of a NATS cluster. */
 const costUs = { event: 120, start: 20_000 } as const;
@@ -122,48 +120,21 @@ export function countActivity(isOn: boolean): ActivityCounter | undefined {
   return activity;
 }
 
-/** The remarks of the current run, by their texts. */
-let remarked: Record<RemarkKind, Map<string, Remark>> | undefined;
-
-/** Records a `Remark` for the reports, in a run of any simulated app. It has no effect on the run, and none outside a run. */
-export function remark(
-  kind: RemarkKind,
-  text: string,
-  times = 1,
-  more: Pick<Remark, "advice" | "example" | "isFirst" | "item" | "sparesVolume"> = {},
-): void {
-  const known = remarked?.[kind];
-  if (known === undefined || (!known.has(text) && known.size >= maxRemarks)) return;
-  const earlier = known.get(text);
-  known.set(text, { kind, text, ...more, ...earlier, times: (earlier?.times ?? 0) + times });
-}
-
 /** True inside `withoutActivity`. */
 export let isNested = false;
 
 /** For a simulation inside a run, whose result may be cached: the run must not differ by whether it took place. */
-export function withoutActivity<T>(work: () => T, { keepsRemarks = false } = {}): T {
-  const outer = { activity, remarked, isNested };
+export function withoutActivity<T>(work: () => T, { keepsObservations = false } = {}): T {
+  const outer = { activity, isNested };
   activity = undefined;
-  if (!keepsRemarks) remarked = undefined;
   isNested = true;
   try {
-    return work();
+    return keepsObservations ? work() : withoutObservations(work);
   } finally {
-    ({ activity, remarked, isNested } = outer);
+    ({ activity, isNested } = outer);
   }
 }
 
-/** Performs a run, and adds its remarks to the recording. */
-export function withRemarks(run: () => Recording): Recording {
-  const outer = remarked;
-  const own = { warning: new Map<string, Remark>(), exit: new Map<string, Remark>() };
-  remarked = own;
-  try {
-    const recording = run();
-    const remarks = remarkKinds.flatMap((kind) => [...own[kind].values()]);
-    return remarks.length === 0 ? recording : { ...recording, remarks: [...(recording.remarks ?? []), ...remarks] };
-  } finally {
-    remarked = outer;
-  }
+export function remark(kind: "warning" | "exit", text: string, times = 1, more: ObservedDetails = {}): void {
+  recordObservation(kind === "exit" ? "unplanned-exit" : "warning", text, { times, ...more });
 }

@@ -14,10 +14,10 @@ import { endsWhenReady } from "../../worlds/purpose.ts";
 import { Simulation } from "../../worlds/simulation.ts";
 import type { System, WorldOptions } from "../../worlds/world.ts";
 import { listGoroutines } from "../go/goroutines.ts";
-import { withRemarks } from "../machine/activity.ts";
 import { usualFolders } from "../machine/disk/folders.ts";
 import { decodeFiles, makeImage } from "../machine/disk/image.ts";
 import { type Overlay, overlayOf } from "../machine/disk/overlay.ts";
+import { withObservations } from "../machine/observed.ts";
 import type { Process } from "../machine/process.ts";
 import { watchActs } from "../nodejs/acts.ts";
 import { withAttributions } from "../nodejs/diagnostics/attribution.ts";
@@ -124,7 +124,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
           return runPhases(run, options, nodes);
         });
       };
-      return withRemarks(() =>
+      return withObservations(() =>
         withHostLimit(() => {
           const recording = named(simulate());
           return complete(options.trace === true ? withMessagesShown(recording, nodes) : recording);

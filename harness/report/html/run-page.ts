@@ -1,9 +1,9 @@
 /** The data for the page of one run. */
 
 import type { Failure } from "../../campaign/campaign.ts";
+import { type Observation, withExample } from "../../observations/observation.ts";
 import { faultCount } from "../../run/failure/shrink/shrink.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { causeFor } from "../cause/index.ts";
@@ -18,7 +18,7 @@ import { clusterPart, withoutLeaders } from "../servers/html/cluster-part.ts";
 import { pageDisruptions } from "../servers/html/disruptions-part.ts";
 import { asDrawn, profilesIn, withoutPageMoments, withProfileLanes } from "../servers/html/profiles.ts";
 import { correlationLines, dashboardPart } from "../telemetry/index.ts";
-import { baselineMark, withExample } from "../words/sentences.ts";
+import { baselineMark } from "../words/sentences.ts";
 import { endedEarly, finalRequestsOf, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
@@ -137,15 +137,16 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
     ],
     ["seed", String(failure?.seed ?? run.seed)],
     ["digest", run.digest],
-    ...(run.remarks === undefined ? [] : [["warnings and exits", describeRemarks(run.remarks)] as [string, string]]),
+    ...(run.observations === undefined ? [] : [["observations", describeObservations(run.observations)] as [string, string]]),
     ...(run.notes === undefined ? [] : [["notes", run.notes.map(visible).join(". ")] as [string, string]]),
   ];
 }
 
-/** A remark that recurs is shown once, with its first example. */
-function describeRemarks(remarks: readonly Remark[]): string {
+/** An observation that recurs is shown once, with its first example. */
+function describeObservations(observations: readonly Observation[]): string {
   const sentences = new Map<string, string>();
-  for (const remark of remarks) if (!sentences.has(remark.text)) sentences.set(remark.text, withExample(remark));
+  for (const observation of observations)
+    if (!sentences.has(observation.text)) sentences.set(observation.text, withExample(observation));
   return [...sentences.values()].map(visible).join(". ");
 }
 

@@ -9,7 +9,7 @@ import { coverageFiles, coverageFolders } from "../servers/coverage/files.ts";
 import { coverageLines } from "../servers/coverage/summary.ts";
 import { inFolder } from "../words/names.ts";
 import { isExpectedFind } from "../words/sentences.ts";
-import { exitLines, gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
+import { gapLists, listedLines, noteLines, testedSentence, warningLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
 import { isBriefPass, passLines } from "./console-pass.ts";
@@ -45,7 +45,7 @@ export function searchLines(
     ...[...shownWarnings, ...(repeated === 0 ? [] : [`${count(repeated, "warning")} listed above`])]
       .flatMap(wrapInTerminal)
       .map((line) => paint("yellow", line)),
-    ...exitLines(campaign).flatMap(wrapInTerminal),
+    ...listedLines(campaign).flatMap(wrapInTerminal),
   ];
   if (isBriefPass(campaign, setting)) return [...problems, ...passLines(campaign, setting)];
   const isOpen = (gap: string): boolean => verbose || !scenarios.some((other) => closesGap(other, campaign.scenario, gap));
@@ -91,8 +91,8 @@ function problemLines(line: string, { width }: Setting): string[] {
   return width === undefined ? [`  ${line}`] : wrapped(line, "  ", "    ", width);
 }
 
-function isFirst(line: string, { remarks = [] }: Campaign): boolean {
-  return remarks.some((remark) => remark.isFirst === true && line.includes(remark.text));
+function isFirst(line: string, { observations = [] }: Campaign): boolean {
+  return observations.some((observation) => observation.isFirst === true && line.includes(observation.text));
 }
 
 /** These warnings precede the table, whose rows may all look harmless. */

@@ -5,7 +5,7 @@ import { fullName } from "../../worlds/scenario.ts";
 import { reportedFailures } from "../reported-run.ts";
 import type { Live, Look, Reporter, Setting, Style } from "../reporter.ts";
 import { isGood, type Standing, standing } from "../words/sentences.ts";
-import { exitLines, testedSentence, warningLines } from "../words/tested.ts";
+import { listedLines, testedSentence, warningLines } from "../words/tested.ts";
 import { visible } from "../words/text.ts";
 import { campaignLines, endLines, nameWidth, rendered } from "./console.ts";
 
@@ -42,7 +42,7 @@ function testedByOthers({ campaigns }: Suite, setting: Setting): string[] {
   return campaigns.flatMap((campaign) => {
     if (!isGood(standing(campaign, setting))) return [];
     const tested = testedSentence(campaign);
-    const lines = [...warningLines(campaign), ...exitLines(campaign), ...(tested === undefined ? [] : [`tested: ${tested}`])];
+    const lines = [...warningLines(campaign), ...listedLines(campaign), ...(tested === undefined ? [] : [`tested: ${tested}`])];
     return lines.map((line) => `${visible(fullName(campaign.scenario))} ${line}`);
   });
 }

@@ -28,7 +28,7 @@ import {
 } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { describeSkipped, skippedCounts } from "../words/skipped.ts";
-import { exitLines, gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
+import { gapLists, listedLines, noteLines, testedSentence, warningLines } from "../words/tested.ts";
 import { count, visible } from "../words/text.ts";
 import { countVerdicts } from "../words/verdicts.ts";
 
@@ -137,7 +137,7 @@ function shortList(lines: readonly string[]): string[] {
 
 function warningSection(campaigns: readonly Campaign[]): string[] {
   const items = campaigns.flatMap((campaign) => {
-    const warnings = [...warningLines(campaign), ...exitLines(campaign)];
+    const warnings = [...warningLines(campaign), ...listedLines(campaign)];
     return warnings.length === 0 ? [] : [`- ${escapeMarkdown(fullName(campaign.scenario))}`, ...nestedList(warnings)];
   });
   return items.length === 0 ? [] : ["### Warnings", "", ...items, ""];

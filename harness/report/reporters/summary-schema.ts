@@ -362,6 +362,12 @@ const campaign = z.looseObject({
     .array(
       z.looseObject({
         kind: z.string().describe("`warning`, or `exit` for an unplanned exit of a process"),
+        code: z.string().optional().describe("The code of the observation, as `allow` names it"),
+        class: z
+          .string()
+          .optional()
+          .describe("What it means for the result: allowed, lacking, excused, failure, untested, gap, advice or hint"),
+        place: z.string().optional().describe("Where it happened, as `allow` names it"),
         text: z.string(),
         times: count,
         runs: count.describe("0 if it occurred only in a dry run or a search"),
@@ -371,7 +377,7 @@ const campaign = z.looseObject({
         item: z.string().optional().describe("A part of the text. Notes have one line for all remarks that differ only in it"),
       }),
     )
-    .describe("The warnings and unplanned exits of the runs, at most 200 of each kind")
+    .describe("The observations of the runs, at most 200 of each code")
     .optional(),
   coverage: z
     .looseObject({

@@ -144,7 +144,10 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     unconfirmedStalls: campaign.unconfirmedStalls,
     exceeded,
     notes: allNotes(campaign),
-    remarks: campaign.remarks,
+    remarks: campaign.observations?.map(({ hasDecided: _, ...one }) => ({
+      kind: one.code === "unplanned-exit" ? "exit" : "warning",
+      ...one,
+    })),
     coverage: campaign.coverage,
     alerts: campaign.alerts && { ...campaign.alerts, alerts: Object.fromEntries(campaign.alerts.alerts) },
     digest,

@@ -89,7 +89,9 @@ it("counts the same with several workers, and with shards", () => {
   for (const shard of [1, 2]) seedquake(`${run} --workers 1 --shard ${shard}/2 --out part${shard}`);
   seedquake("merge part1 part2 --out merged");
   const { remarks } = summaryIn("whole").campaigns[0]!;
-  expect(remarks).toContainEqual({ kind: "warning", text: expect.stringContaining("no host"), times: 60, runs: 60, seed: 1 });
+  expect(remarks).toContainEqual(
+    expect.objectContaining({ text: expect.stringContaining("no host"), times: 60, runs: 60, seed: 1 }),
+  );
   expect(summaryIn("merged").campaigns[0]!.remarks).toEqual(remarks);
 });
 

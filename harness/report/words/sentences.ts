@@ -4,7 +4,6 @@ import { type BaselineStatus, describeBaselineEntry, type Ruling } from "../../c
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fruitlessRuns } from "../../campaign/fruitless.ts";
 import { causesOf } from "../../run/failure/identity.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import type { Setting } from "../reporter.ts";
 import { replayCommand } from "./names.ts";
@@ -208,9 +207,4 @@ export function effective({ effects }: Campaign): { readonly planned: number; re
     planned: items.reduce((sum, item) => sum + item.planned, 0),
     effective: items.reduce((sum, item) => sum + item.effective, 0),
   };
-}
-
-/** The text of a remark, with its example in parentheses. */
-export function withExample({ text, example }: Remark): string {
-  return example === undefined ? text : `${text} (${example})`;
 }

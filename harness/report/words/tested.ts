@@ -3,7 +3,7 @@
 import type { Campaign } from "../../campaign/campaign.ts";
 import { earlierVersionWarning } from "../../campaign/notes.ts";
 import { codeGapsOf, describeCoverage, describeLine } from "../../check/coverage.ts";
-import { groupNotes, unplannedExit } from "../../text/notes.ts";
+import { groupNotes } from "../../text/notes.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import { count, visible } from "./text.ts";
 
@@ -32,7 +32,7 @@ export function testedSentence({ coverage }: Tested): string | undefined {
 export const warningLines = ({ notes }: Tested): string[] =>
   groupNotes(notes).warnings.map((text) => `warning: ${visible(text)}`);
 
-export const exitLines = ({ notes }: Tested): string[] => groupNotes(notes).exits.map((text) => unplannedExit(visible(text)));
+export const listedLines = ({ notes }: Tested): string[] => groupNotes(notes).listed.map((text) => visible(text));
 
 /** The notes with the statistics, as files and pages have them. Undefined if there are none. */
 export function allNotes({ notes, statistics }: Tested): readonly string[] | undefined {
@@ -61,7 +61,7 @@ export function testedLines(campaign: Tested): string[] {
   return [
     ...(tested === undefined ? [] : [`tested: ${tested}`]),
     ...warningLines(campaign),
-    ...exitLines(campaign),
+    ...listedLines(campaign),
     ...gapLists(campaign).flat(),
     ...noteLines(campaign),
   ];

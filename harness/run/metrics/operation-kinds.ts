@@ -1,7 +1,7 @@
 /** Counts operations by their kind, to find a kind that never succeeds. No check can judge the results of such a kind. */
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
-import { warning } from "../../text/notes.ts";
+import type { Observation } from "../../observations/observation.ts";
 import type { Workload } from "../../workloads/workload.ts";
 
 /** For each `f`: how many operations were sent, and how many of them succeeded. */
@@ -27,10 +27,12 @@ export function sumKinds(counts: KindCounts): KindCounts {
   return [...sums.values()].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-export function failedKindWarnings(counts: KindCounts): string[] {
+export function neverSucceeded(counts: KindCounts): Observation[] {
   return counts
     .filter(([, sent, ok]) => sent >= minSent && ok === 0)
-    .map(([kind, sent]) =>
-      warning(`the operation "${kind}" was sent ${sent} times and never succeeded, so no result of it was checked`),
-    );
+    .map(([kind, sent]) => ({
+      code: "operation-never-succeeded",
+      text: `the operation "${kind}" was sent ${sent} times and never succeeded, so no result of it was checked`,
+      place: kind,
+    }));
 }

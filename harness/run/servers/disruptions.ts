@@ -3,8 +3,8 @@
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { isFinalRequest } from "../../check/final-requests.ts";
 import type { Disruption, WriteCounts } from "../../check/servers/disruptions.ts";
+import type { Observation } from "../../observations/observation.ts";
 import { assertInvariant } from "../../sim/core/assert.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
 import type { LostWrites, Workload } from "../../workloads/workload.ts";
 import type { Findings } from "../../worlds/scenario.ts";
 import { resumedLate } from "./late-resumption.ts";
@@ -88,8 +88,8 @@ export function completeDisruptions(findings: Findings, evidence: DisruptionEvid
 }
 
 /** Marks a power cut that could not take the unsynced writes of a shared volume. */
-export function withSparedVolumes(rows: readonly Disruption[], remarks: readonly Remark[]): Disruption[] {
-  const isSpared = remarks.some(({ sparesVolume }) => sparesVolume);
+export function withSparedVolumes(rows: readonly Disruption[], observations: readonly Observation[]): Disruption[] {
+  const isSpared = observations.some(({ sparesVolume }) => sparesVolume);
   return rows.map((row) =>
     isSpared && row.name === "power-cut" && row.resumption.kind !== "untested" ? { ...row, sparesVolume: true } : row,
   );

@@ -26,7 +26,7 @@ import { withFirstStart } from "./failure/first-start.ts";
 import { withNearest } from "./failure/nearest.ts";
 import { withPatternsWithoutFaults } from "./failure/without-faults.ts";
 import { healthyOf, needsDescription } from "./healthy.ts";
-import { extendRun, extendTracedRun } from "./results.ts";
+import { extendRun, extendTracedRun, observe } from "./results.ts";
 import { withRoundTripControl } from "./round-trip.ts";
 import { hasSharedBoot } from "./shared-boots.ts";
 import { type RecordRun, withSilences, withSurvey } from "./silences.ts";
@@ -41,6 +41,7 @@ export const servers: Kind<Prepared> = {
   checkers: checkersOf,
   review,
   checkEnd: checkDeadlock,
+  observe,
   extendRun,
   extendTracedRun,
   findNondeterminism,

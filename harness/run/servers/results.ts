@@ -2,7 +2,7 @@
 
 import type { Finding, Violation } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
+import type { Observation } from "../../observations/observation.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { atLeastOnce } from "../../workloads/servers/back-ends/jobs.ts";
 import { describeDoubt, doubtfulWrites } from "../../workloads/servers/back-ends/read-values.ts";
@@ -26,7 +26,6 @@ export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Findi
   const { prepared, plan, recording } = recorded;
   const { brokenSetUp, delayCoverage } = recording;
   const counted = searchAndWritesOf(recorded, finding);
-  const remarks = [...(run.remarks ?? []), ...migrationRemarks(recording), ...roundTripRemarks(recorded, counted)];
   return {
     ...run,
     ...pickPresent(recording, ["traffic", "activity", "serverRequests", "roles", "inputs", "postponedUs"]),
@@ -35,11 +34,15 @@ export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Findi
     ...(precedesMigration(prepared, recording) && { precedesMigration: true }),
     ...(delayCoverage && { delaySites: delaySitesOf(delayCoverage, listedLines(prepared.scenario)) }),
     ...counted,
-    ...(remarks.length > 0 && { remarks }),
     operations: { ...run.operations, asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length },
     goals: [...new Set([...run.goals, ...functionGoals(prepared, recording), ...heldAssertions(recording)])].sort(),
     figures: extendFigures(run.figures, recording),
   };
+}
+
+export function observe(recorded: Recorded<Prepared>, checked: Finding): Observation[] {
+  const counted = recorded.prepared.scenario.roundTrip === undefined ? {} : searchAndWritesOf(recorded, checked);
+  return [...migrationObservations(recorded.recording), ...roundTripObservations(recorded, counted)];
 }
 
 export function extendTracedRun(run: TracedRun, { prepared, recording }: Recorded<Prepared>): TracedRun {
@@ -97,18 +100,21 @@ function searchAndWritesOf(recorded: Recorded<Prepared>, finding: Finding): Pick
 }
 
 /** Many queues deliver at least once, so a repetition fails only a scenario that forbids it. */
-function roundTripRemarks({ prepared: { scenario }, recording }: Recorded<Prepared>, { writes }: Pick<Run, "writes">): Remark[] {
+function roundTripObservations(
+  { prepared: { scenario }, recording }: Recorded<Prepared>,
+  { writes }: Pick<Run, "writes">,
+): Observation[] {
   const doubt = recording.withoutFaults?.missingValues ?? describeDoubt(doubtfulWrites(recording));
   // The check gives this reason itself.
-  if (doubt !== undefined && !scenario.check.includes(atLeastOnce.name)) return [{ kind: "warning", text: doubt }];
+  if (doubt !== undefined && !scenario.check.includes(atLeastOnce.name)) return [{ code: "warning", text: doubt }];
   if (!writes?.repeated || scenario.limits.some(({ figure }) => figure === "repeated-writes")) return [];
   const text =
     "acknowledged writes came back more often than without faults, so their work was done again; `limits: { repeated-writes: 0 }` forbids that";
-  return [{ kind: "warning", text, example: `${writes.repeated} of ${writes.acknowledged}` }];
+  return [{ code: "warning", text, example: `${writes.repeated} of ${writes.acknowledged}` }];
 }
 
-function migrationRemarks({ migrationWaits = [] }: Recording): Remark[] {
-  return migrationWaits.map(({ lock }) => ({ kind: "warning", text: `requests waited for the migration's ${lock}` }));
+function migrationObservations({ migrationWaits = [] }: Recording): Observation[] {
+  return migrationWaits.map(({ lock }) => ({ code: "warning", text: `requests waited for the migration's ${lock}` }));
 }
 
 function extendFigures(figures: Figures, { migrationWaits }: Recording): Figures {

@@ -53,7 +53,7 @@ export function searchOf(
 
 /** Only the run that was directed has them. Its plan may be changed and run again. */
 function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: readonly string[]): Partial<SearchFigures> {
-  const { findings, history, remarks = [], playedPlan } = recording;
+  const { findings, history, observations = [], playedPlan } = recording;
   if (findings?.disruptions === undefined) return {};
   const { isRead } = clientFactsOf(prepared);
   const isWrite = ({ input }: RecordedOperation): boolean => !isRead(input);
@@ -74,7 +74,7 @@ function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: r
     const period = findings.periods?.[row.name];
     return withStrip(withRequestErrors(row, period, source.writes, prepared.scenario.limits), period, lost, source);
   });
-  const disruptions = withSparedVolumes(rows, remarks);
+  const disruptions = withSparedVolumes(rows, observations);
   const { indispensable = {}, sparedServices } = findings;
   return {
     disruptions,

@@ -10,6 +10,6 @@ it.each([
   [[{ ...link, from: "web" }], 1, 0],
 ])("with the lasting links %j, makes %d further runs and gives %d warnings", (lasting, runs, warnings) => {
   const record = vi.fn();
-  const { remarks } = withSilences({} as never, 1, recording, record, lasting);
-  expect([record.mock.calls.length, remarks!.length]).toEqual([runs, warnings]);
+  const { observations } = withSilences({} as never, 1, recording, record, lasting);
+  expect([record.mock.calls.length, observations!.length]).toEqual([runs, warnings]);
 });

@@ -1,8 +1,8 @@
 /** Warns of the services that have stopped talking after a disruption. */
 
 import { type Disruption, rebootRow } from "../../check/servers/disruptions.ts";
+import type { Observation } from "../../observations/observation.ts";
 import { isSameLink } from "../../planner/servers/reactive/services/messages.ts";
-import type { Remark } from "../../sim/model/remarks.ts";
 import { formatUs } from "../../text/units.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { RegularLink, Silence } from "../../worlds/servers/services.ts";
@@ -28,7 +28,7 @@ export function withSurvey(record: RecordRun, links: RegularLink[], readsValues:
 }
 
 /**
- * Adds a remark for each silence that the faults have caused. Traffic may also end by itself, as when a
+ * Adds an observation for each silence that the faults have caused. Traffic may also end by itself, as when a
  * cache has warmed, so a run with the same requests and no faults must still have it at that time.
  * That run is not needed if a longer one has had all these links among its `lasting` ones.
  */
@@ -39,7 +39,7 @@ export function withSilences(
   record: RecordRun,
   lasting: readonly RegularLink[] = [],
 ): PlayedRecording {
-  const { findings, playedPlan, remarks = [] } = recording;
+  const { findings, playedPlan, observations = [] } = recording;
   const silences = findings?.silences ?? [];
   if (silences.length === 0 || playedPlan === undefined) return recording;
   const healAtUs = Math.max(...silences.map(({ sinceUs }) => sinceUs));
@@ -52,7 +52,7 @@ export function withSilences(
   if (!silences.every(isConfirmed)) withSurvey(record, regular, false)(prepared, seed, { plan });
   const confirmed = silences.filter(isConfirmed);
   const disruptions = confirmed.reduce(markSilentRows, findings?.disruptions ?? []);
-  return { ...recording, findings: { ...findings, disruptions }, remarks: [...remarks, ...confirmed.map(remarkOf)] };
+  return { ...recording, findings: { ...findings, disruptions }, observations: [...observations, ...confirmed.map(remarkOf)] };
 }
 
 /** The silence lasts through the later rows of its run, until one disrupts the silent service itself. */
@@ -71,12 +71,12 @@ function describe({ from, to, isShared }: Silence): string {
   return isShared ? `${from} stopped its background traffic to ${to}` : `${from} stopped talking to ${to}`;
 }
 
-function remarkOf(silence: Silence): Remark {
+function remarkOf(silence: Silence): Observation {
   const { after, gapUs, forUs, isShared } = silence;
   const silent = formatUs(forUs - (forUs % 1_000_000));
   const usual = formatUs(Math.ceil(gapUs / 100_000) * 100_000);
   return {
-    kind: "warning",
+    code: "warning",
     text: `${describe(silence)}, although the requests succeeded; check that it reconnects and resumes its work`,
     example: `no ${isShared ? "regular data apart from requests" : "data"} in ${silent} after "${after}", but at least every ${usual} without faults`,
   };

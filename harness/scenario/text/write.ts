@@ -1,5 +1,6 @@
 /** Writes an explicit scenario as a file: a counterexample that can be replayed. */
 
+import { writtenAllowance } from "../../observations/allow.ts";
 import type { Protocol } from "../../protocol.ts";
 import type { RunInputs } from "../../sim/servers/inputs.ts";
 import { definedFields, unlessEmpty } from "../../text/fields.ts";
@@ -79,6 +80,7 @@ export function writeExplicit(
   if (scenario.invariants !== undefined) list("invariants", scenario.invariants);
   const bounds = scenario.limits.filter(isBound).map(({ figure, most }) => [figure, formatUs(most)]);
   if (bounds.length > 0) add("limits", Object.fromEntries(bounds));
+  add("allow", scenario.allow?.map(writtenAllowance));
   add("known-assertions", scenario.knownAssertions);
   add("known-findings", scenario.knownFindings);
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });

@@ -4,7 +4,7 @@ import { z } from "zod";
 import {
   type AlertExpectation,
   type Detector,
-  type Observation,
+  type Monitoring,
   originMsOf,
   type ScrapeJob,
   type Suffering,
@@ -139,7 +139,7 @@ interface Written {
 
 const msOf = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseDuration(text)! / 1_000);
 
-export function compileObservation(file: Written, context: ObserveContext): Observation | undefined {
+export function compileObservation(file: Written, context: ObserveContext): Monitoring | undefined {
   const { cluster, epochMs, read, report, reportIn } = context;
   if (file.observe === undefined) {
     if (file.alerts !== undefined)
@@ -286,7 +286,7 @@ function readSuffering(text: string): Suffering | undefined {
 }
 
 /** Reports a fault under `when` that the scenario does not have. A counterexample may have lost it in shrinking. */
-export function checkNamedFaults({ expectations }: Observation, items: readonly FaultItem[], report: Report): void {
+export function checkNamedFaults({ expectations }: Monitoring, items: readonly FaultItem[], report: Report): void {
   const known = [...new Set(items.flatMap(({ id, fault }) => [id, fault]))];
   for (const [name, one] of Object.entries(expectations)) {
     const unknown = typeof one !== "string" && "faults" in one.when && one.when.faults.find((fault) => !known.includes(fault));

@@ -119,7 +119,7 @@ export function runSetup(options: SetupOptions): Image {
   for (const [i, argv] of setup.entries()) {
     const epochMs = options.epochMs - (setup.length - i) * longestMs;
     const run = (): Image => runCommand({ ...options, image, epochMs }, argv, i + 1);
-    image = forReason("setup", () => withoutActivity(run, { keepsRemarks: true }));
+    image = forReason("setup", () => withoutActivity(run, { keepsObservations: true }));
   }
   return image;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Recording } from "../../../check/checkers/recording.ts";
 import type { Healthy } from "../../../sim/servers/health.ts";
-import { withRemarks } from "../../machine/activity.ts";
+import { withObservations } from "../../machine/observed.ts";
 import { starts } from "../../machine/restart-invariant.ts";
 import { confirmedPartOf } from "./control.ts";
 import { describeServers, type Grouping, groupByProgram } from "./description.ts";
@@ -19,12 +19,12 @@ function healthOf(servers: FakeServer[], grouping?: Grouping, cluster = new Fake
 function recover(healthy: Healthy, servers: FakeServer[], cluster = new FakeCluster(), more: Partial<RecoverySetup> = {}) {
   const setup = { healthy, invariants: [starts], scenario: { settleUs: 20 * second }, ...more };
   const recovery = new Recovery(setup, cluster, () => servers);
-  const { remarks = [] } = withRemarks(() => {
+  const { observations = [] } = withObservations(() => {
     recovery.awaitListeners();
     recovery.awaitServers(watch);
     return {} as Recording;
   });
-  return { ...recovery.result, stop: cluster.stop, warnings: remarks.map(({ text }) => text) };
+  return { ...recovery.result, stop: cluster.stop, warnings: observations.map(({ text }) => text) };
 }
 
 describe("recovery", () => {

@@ -43,8 +43,13 @@ function scenario(system: object, target: string, ...lines: string[]): string {
 
 async function simulate(file: string, seed = 1) {
   const prepared = await prepareFile(join(folder, file));
-  const { verdict, violation, remarks = [], digest, activity } = await inMacrotask(() => runOnce(prepared, seed));
-  return { outcome: violation?.sentence ?? verdict, remarks: remarks.map(({ text }) => text).join("\n"), digest, activity };
+  const { verdict, violation, observations = [], digest, activity } = await inMacrotask(() => runOnce(prepared, seed));
+  return {
+    outcome: violation?.sentence ?? verdict,
+    observations: observations.map(({ text }) => text).join("\n"),
+    digest,
+    activity,
+  };
 }
 
 /** Clients use only the first server, so nothing but the comparison notices what happens to the others. */
@@ -91,9 +96,9 @@ describe("the servers of one role", () => {
   });
 
   it("pass with a warning if a port opens long after the one for clients", async () => {
-    const { outcome, remarks } = await simulateRoles({ ids: role("late-port") }, kill("ids"));
+    const { outcome, observations } = await simulateRoles({ ids: role("late-port") }, kill("ids"));
     expect(outcome).toBe("valid");
-    expect(remarks).toContain("longer than `settle`");
+    expect(observations).toContain("longer than `settle`");
   });
 
   it("must not return only errors, even if most of them do", async () => {
@@ -160,7 +165,7 @@ describe("a busy server that was restarted", () => {
   it("is watched for a minute in the first run, but not in all", async () => {
     const file = scenario({ roles: { ids: role("ticks") } }, "given.server", `faults: [${kill("ids")}]`);
     const [first, later] = [await simulate(file), await simulate(file, 4)];
-    expect([first.outcome, first.remarks, Math.floor(first.activity!.wholeWatchUs! / 1e6)]).toEqual(["valid", "", 60]);
+    expect([first.outcome, first.observations, Math.floor(first.activity!.wholeWatchUs! / 1e6)]).toEqual(["valid", "", 60]);
     expect(first.activity!.watchedUs).toBeLessThan(60_000_000);
     expect(later.activity?.watchedUs).toBeLessThan(30_000_000);
   });
@@ -170,8 +175,10 @@ describe("a busy server that was restarted", () => {
     ["always-flaky", false],
   ])("gets a warning only if its requests fail more often than without faults: %s", async (trait, warns) => {
     const faults = `faults: [${kill("ids2")}]`;
-    const { outcome, remarks } = await simulate(scenario({ roles: { ids: role(`ids2:${trait}`, 2) } }, "given.server", faults));
-    expect([outcome, remarks.includes("many requests failed")]).toEqual(["valid", warns]);
+    const { outcome, observations } = await simulate(
+      scenario({ roles: { ids: role(`ids2:${trait}`, 2) } }, "given.server", faults),
+    );
+    expect([outcome, observations.includes("many requests failed")]).toEqual(["valid", warns]);
   });
 });
 
@@ -207,13 +214,13 @@ it.each([
   ["dumps", /^valid$/],
   ["aborts-later", /SIGABRT/],
 ])("judges a worker that gets SIGABRT from its supervisor: %s", async (trait, expected) => {
-  const { outcome, remarks } = await simulateRoles({ ids: role(`supervises ${trait}`) }, "");
+  const { outcome, observations } = await simulateRoles({ ids: role(`supervises ${trait}`) }, "");
   expect(outcome).toMatch(expected);
-  expect(remarks.includes("ended with SIGABRT by another process")).toBe(outcome === "valid");
+  expect(observations.includes("ended with SIGABRT by another process")).toBe(outcome === "valid");
 });
 
 it("advises an init process for a container that is full of zombies", async () => {
-  expect((await simulateServices("plain", "leaves-orphans portless")).remarks).toContain("`init: true`");
+  expect((await simulateServices("plain", "leaves-orphans portless")).observations).toContain("`init: true`");
 });
 
 describe("a stall", () => {
@@ -221,9 +228,9 @@ describe("a stall", () => {
   const partition = "{ partition: ids2, at: 2s, for: 7s }";
 
   it("passes with a warning if only the short TCP timeout has caused it", async () => {
-    const { outcome, remarks } = await simulateRoles(pair, partition);
+    const { outcome, observations } = await simulateRoles(pair, partition);
     expect(outcome).toBe("valid");
-    expect(remarks).toContain("recovered when the run was repeated with Linux's timeouts");
+    expect(observations).toContain("recovered when the run was repeated with Linux's timeouts");
   });
 
   it.each([

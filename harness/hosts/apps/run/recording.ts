@@ -48,7 +48,7 @@ export function completeRecording(input: RunInput, phases: RunPhases, recording:
     mutationSeen: parts.seenActs(),
     ...(activity && { activity: activity.result(recording.events) }),
     ...(app?.deployment && { migrationWaits: app.deployment.endWaits() }),
-    ...(instruments && { jobs: instruments.jobs, observations: observationsOf(instruments) }),
+    ...(instruments && { jobs: instruments.jobs, readings: readingsOf(instruments) }),
   };
 }
 
@@ -72,14 +72,14 @@ function explained({ setup, hasServers }: RunInput, { app, stacks }: RunParts, t
   return withSenders(withRequestLines(withTranscript(withStacks, hasServers ? undefined : options)));
 }
 
-function observationsOf({
+function readingsOf({
   snapshots,
   activities,
   firstInterruptionUs,
   background,
-}: AppInstruments): NonNullable<Recording["observations"]> {
-  const observations = { snapshots, activities: activities.all, firstInterruptionUs };
-  if (background === undefined) return observations;
+}: AppInstruments): NonNullable<Recording["readings"]> {
+  const readings = { snapshots, activities: activities.all, firstInterruptionUs };
+  if (background === undefined) return readings;
   const { runs, hasEscaped, advancedMs } = background;
-  return { ...observations, jobs: { names: runs.map(({ name }) => name), hasEscaped, advancedMs } };
+  return { ...readings, jobs: { names: runs.map(({ name }) => name), hasEscaped, advancedMs } };
 }

@@ -78,8 +78,8 @@ describe("after the heal", () => {
   });
 
   it("a scenario without `starts` gets a warning", async () => {
-    const { verdict, remarks } = await simulate("primary", "check: [linearizable]");
-    expect([verdict, remarks]).toMatchObject(["valid", [{ text: expect.stringContaining("replication did not recover") }]]);
+    const { verdict, observations } = await simulate("primary", "check: [linearizable]");
+    expect([verdict, observations]).toMatchObject(["valid", [{ text: expect.stringContaining("replication did not recover") }]]);
   });
 });
 

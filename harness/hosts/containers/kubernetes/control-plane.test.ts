@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Recording } from "../../../check/checkers/recording.ts";
-import { withRemarks } from "../../machine/activity.ts";
+import { withObservations } from "../../machine/observed.ts";
 import { job } from "./manifests/testing/samples.ts";
 import { FakeCluster, statefulSet } from "./testing/fake-cluster.ts";
 
@@ -44,11 +44,11 @@ describe("OrderedReady", () => {
   it("does not wait for a pod that stays away, and warns of that", () => {
     const cluster = clusterOf().startAll().remove("db-0").remove("db-1");
     cluster.away.add("db-0");
-    const { remarks } = withRemarks(() => {
+    const { observations } = withObservations(() => {
       expect(obstacleOf(cluster, "db-1")).toBeUndefined();
       return {} as Recording;
     });
-    expect(remarks).toMatchObject([{ text: expect.stringContaining("an operator steps in") }]);
+    expect(observations).toMatchObject([{ text: expect.stringContaining("an operator steps in") }]);
   });
 });
 
@@ -80,12 +80,12 @@ describe("the start", () => {
     expect([pending().length, cluster.wait(200) && pending().length]).toEqual([3, 3]);
     expect(cluster.setReady("db-0").wait(1) && pending()).toEqual(["db-1", "db-2"]);
     expect(cluster.wait(119) && pending()).toEqual(["db-1", "db-2"]);
-    const { remarks } = withRemarks(() => {
+    const { observations } = withObservations(() => {
       expect(cluster.wait(1) && pending()).toEqual(["db-2"]);
       return {} as Recording;
     });
-    expect(remarks).toMatchObject([{ text: expect.stringContaining("db-1 stays unready even without faults") }]);
-    expect(remarks![0]!.text).toContain("a rolling update would stop");
+    expect(observations).toMatchObject([{ text: expect.stringContaining("db-1 stays unready even without faults") }]);
+    expect(observations![0]!.text).toContain("a rolling update would stop");
   });
 
   it.each([

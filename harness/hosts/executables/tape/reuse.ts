@@ -36,7 +36,10 @@ export function reusingProcesses<T>(app: object, records: "boot" | "run" | undef
     releaseProcessor();
   }
   failures.set(app, failed + 1);
-  printing.onWarning?.(`a process could not be reused, so its run was made again with new ones: ${run.failure}`);
+  printing.onNotice?.({
+    code: "warning",
+    text: `a process could not be reused, so its run was made again with new ones: ${run.failure}`,
+  });
   tape.clear();
   return work();
 }

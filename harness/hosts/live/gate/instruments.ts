@@ -3,8 +3,8 @@
 import {
   type Activity,
   type Instruments,
-  type Observations,
   onRealProcesses,
+  type Readings,
   type Snapshot,
   type Variation,
 } from "../../../check/checkers/instruments.ts";
@@ -52,7 +52,7 @@ export class LiveInstruments implements Instruments, Interleaver {
     }
   }
 
-  get observations(): Observations {
+  get readings(): Readings {
     return { snapshots: this.snapshots, activities: this.tracker.activities.all, firstInterruptionUs: this.firstInterruptionUs };
   }
 

@@ -41,7 +41,7 @@ describe("a request without a response", () => {
   it("is a warning in a scenario that does not name that check", async () => {
     expect(await run("", { check: "invariants" })).toMatchObject({
       verdict: "valid",
-      remarks: expect.arrayContaining([{ kind: "warning", text: expect.stringContaining("api never responded") }]),
+      observations: expect.arrayContaining([{ code: "warning", text: expect.stringContaining("api never responded") }]),
     });
   });
 

@@ -6,8 +6,9 @@
 import { createHash } from "node:crypto";
 import { writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { foldRemarks } from "../../../sim/model/remarks.ts";
-import { remark } from "../../machine/activity.ts";
+import type { ObservationCode } from "../../../observations/codes/index.ts";
+import { foldObservations } from "../../../observations/observation.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import { printing } from "../../machine/printing.ts";
 import { currentProcess } from "../app-process.ts";
 import { lineNow } from "../places.ts";
@@ -20,8 +21,9 @@ const maxPrinted = 10;
 interface Notice {
   readonly line: string | undefined;
   readonly sentence: () => string | undefined;
+  readonly code: ObservationCode;
   times: number;
-  /** See `Remark`. */
+  /** See `Observation`. */
   item?: string;
 }
 
@@ -36,10 +38,10 @@ let last: { readonly sentence: string } | undefined;
 export const lastNotice = (): typeof last => last;
 
 /** Warns, with the line that is running. */
-export function notice(sentence: string, line?: string): void {
+export function notice(sentence: string, line?: string, code: ObservationCode = "warning"): void {
   last = { sentence };
   // A higher limit than in `noticeLater`, so that many missing files cannot crowd out these warnings.
-  if (waiting.size < 2 * maxRemembered) keep(sentence, () => sentence, line);
+  if (waiting.size < 2 * maxRemembered) keep(sentence, () => sentence, line, code);
 }
 
 /** Like `notice`. `item`: the part of the sentence in which it differs from similar ones, with which it shares a line. */
@@ -57,10 +59,10 @@ export function noticeLater(key: string, sentence: () => string | undefined): vo
   if (waiting.size < maxRemembered && !harmless.has(key)) keep(key, sentence);
 }
 
-function keep(key: string, sentence: () => string | undefined, line?: string): void {
+function keep(key: string, sentence: () => string | undefined, line?: string, code: ObservationCode = "warning"): void {
   const known = waiting.get(key);
   if (known !== undefined) known.times++;
-  else waiting.set(key, { line: line ?? lineNow() ?? currentProcess()?.origin, sentence, times: 1 });
+  else waiting.set(key, { line: line ?? lineNow() ?? currentProcess()?.origin, sentence, code, times: 1 });
 }
 
 /** Called before a run, to discard warnings raised outside of it. */
@@ -68,24 +70,25 @@ export function dropNotices(): void {
   waiting.clear();
 }
 
-/** Called at the end of a run. Its warnings become remarks, and are printed unless the command reports them itself. */
+/** Called at the end of a run. Its warnings become observations, and are printed unless the command reports them itself. */
 export function printNotices(folder: string, mask = (text: string) => text): void {
   const due = waiting;
   waiting = new Map();
   const unreported: { readonly text: string; readonly item?: string; readonly line: string | undefined }[] = [];
-  for (const [key, { line, sentence, times, item }] of due) {
+  for (const [key, { line, sentence, code, times, item }] of due) {
     const text = sentence();
     if (text === undefined) {
       if (harmless.size < maxRemembered) harmless.add(key);
       continue;
     }
     const listed = item === undefined ? {} : { item };
-    remark("warning", located(line, text), times, listed);
+    const observation = { code, text: located(line, text), ...(line !== undefined && { place: line }), ...listed };
+    recordObservation(code, observation.text, { ...observation, times });
     observe(() => ({ kind: "warning", text: mask(text) }));
-    if (printing.onWarning !== undefined) printing.onWarning(mask(located(line, text)));
+    if (printing.onNotice !== undefined) printing.onNotice({ ...observation, text: mask(observation.text) });
     else if (!isObserving()) unreported.push({ text, line, ...listed });
   }
-  for (const { text, all } of foldRemarks(unreported)) printOnce(folder, text, mask(located(all[0]!.line, text)));
+  for (const { text, all } of foldObservations(unreported)) printOnce(folder, text, mask(located(all[0]!.line, text)));
 }
 
 const located = (line: string | undefined, text: string): string => (line === undefined ? text : `${line}: ${text}`);

@@ -179,7 +179,12 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     globalPaths: [],
     findSourceMap() {},
     syncBuiltinESMExports() {},
-    register: () => notice("module.register has no effect in a simulated process, so hooks for ES modules are not called"),
+    register: () =>
+      notice(
+        "module.register has no effect in a simulated process, so hooks for ES modules are not called",
+        undefined,
+        "module-hooks",
+      ),
   });
   Object.defineProperty(construct, "name", { value: "Module" });
   function compile(this: Module, text: string, path: string): void {

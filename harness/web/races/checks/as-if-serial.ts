@@ -49,7 +49,7 @@ export const asIfSerial: Checker = {
     if (hazard !== undefined) return { ...about, ...hazard, notes: [...about.notes, ...(hazard.notes ?? [])] };
     // Other checkers report unfinished runs.
     if (recording.settled === undefined || recording.settled.waitingClients.length > 0) return { ...about, verdict: "valid" };
-    const ran = recording.observations?.jobs?.names ?? [];
+    const ran = recording.readings?.jobs?.names ?? [];
     const absent = reruns.operations
       .map(callOf)
       .find((call) => call.job !== undefined && !ran.some((name) => isJobOf(call, name)));

@@ -73,7 +73,7 @@ export const noServerErrors = sideCheck(
     // Where findings are accepted by their severity, a deadlock counts as wrong data.
     if (isAllowed && !ranksFindings(settings)) return undefined;
     const hasDeadlocked = ({ id }: RecordedOperation): boolean =>
-      recording.observations?.activities.get(id)?.steps.some(isDeadlock) === true;
+      recording.readings?.activities.get(id)?.steps.some(isDeadlock) === true;
     const { execution, requests } = observedIn(recording, reruns);
     const failed = recording.history.find(
       (one) => one.returnedAtUs < execution.firstFaultUs && isServerError(responseOf(one)) && (!isAllowed || hasDeadlocked(one)),

@@ -142,14 +142,11 @@ export function attemptsIn(history: readonly RecordedOperation[]): Map<string, R
 }
 
 /** What a whole run showed. `firstFaultUs`: of the plan's faults; those at a step are found in the recording. */
-export function executionOf(
-  { history, jobs = [], observations, restarts = [], endUs }: Recording,
-  firstFaultUs: number,
-): Execution {
+export function executionOf({ history, jobs = [], readings, restarts = [], endUs }: Recording, firstFaultUs: number): Execution {
   const attempts = attemptsIn([...history, ...jobs]);
-  const [state, stateAfterReads] = observations?.snapshots.slice(-2) ?? [];
+  const [state, stateAfterReads] = readings?.snapshots.slice(-2) ?? [];
   const activities = [...attempts].flatMap(([id, { id: sentId }]) => {
-    const activity = observations?.activities.get(sentId);
+    const activity = readings?.activities.get(sentId);
     return activity === undefined ? [] : [[id, activity] as const];
   });
   return {
@@ -158,10 +155,10 @@ export function executionOf(
     state,
     stateAfterReads,
     // The clocks may have been set ahead for a job.
-    tookMs: endUs / 1_000 + (observations?.jobs?.advancedMs ?? 0),
+    tookMs: endUs / 1_000 + (readings?.jobs?.advancedMs ?? 0),
     endUs,
-    hasEscapedJob: observations?.jobs?.hasEscaped,
+    hasEscapedJob: readings?.jobs?.hasEscaped,
     restarts,
-    firstFaultUs: Math.min(firstFaultUs, observations?.firstInterruptionUs ?? Number.POSITIVE_INFINITY),
+    firstFaultUs: Math.min(firstFaultUs, readings?.firstInterruptionUs ?? Number.POSITIVE_INFINITY),
   };
 }

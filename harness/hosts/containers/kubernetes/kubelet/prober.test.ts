@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { Recording } from "../../../../check/checkers/recording.ts";
-import { withRemarks } from "../../../machine/activity.ts";
+import { withObservations } from "../../../machine/observed.ts";
 import { FakePod, podAddress, type Script } from "./testing/fake-pod.ts";
 
 const probe = (command: string, more: object = {}): object => ({ exec: { command: [command] }, ...more });
@@ -77,9 +77,9 @@ describe("a liveness probe", () => {
   it("has no effect if its command cannot be executed, unlike a script that lacks a program", () => {
     const main = { livenessProbe: probe("live") };
     const absent = podOf(main, { run: () => ({ code: 127, limit: "cannot be executed: ENOENT" }) });
-    const { remarks } = withRemarks(() => absent.runUntil(60_000) && ({} as Recording));
+    const { observations } = withObservations(() => absent.runUntil(60_000) && ({} as Recording));
     expect(absent.exits).toEqual([]);
-    expect(remarks).toMatchObject([{ text: expect.stringContaining("a probe has no effect") }]);
+    expect(observations).toMatchObject([{ text: expect.stringContaining("a probe has no effect") }]);
     expect(podOf(main, { run: () => ({ code: 127 }) }).runUntil(31_000).exits).toHaveLength(1);
   });
 });

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { foldRemarks } from "./remarks.ts";
+import { foldObservations } from "./observation.ts";
 
-it("has one text for the remarks that differ only in their items", () => {
+it("has one text for the observations that differ only in their items", () => {
   const used = (who: string, item: string) => ({ text: `${who} has used ${item} in vain`, item });
-  const folded = foldRemarks([used("db", "/proc/a"), { text: "db is slow" }, used("web", "/proc/a"), used("db", "$&")]);
+  const folded = foldObservations([used("db", "/proc/a"), { text: "db is slow" }, used("web", "/proc/a"), used("db", "$&")]);
   expect(folded.map(({ text }) => text)).toEqual([
     "db has used /proc/a, $& in vain",
     "db is slow",

@@ -1,0 +1,39 @@
+/** Applies the table of observations (observations/results.ts) to a campaign: to those of its runs, and to what only all runs together show. */
+
+import { classOf } from "../observations/allow.ts";
+import type { Classified } from "../observations/notes.ts";
+import type { CountedObservation, Observation } from "../observations/observation.ts";
+import { neverSucceeded } from "../run/metrics/operation-kinds.ts";
+import type { Prepared } from "../run/prepared.ts";
+import type { Ending } from "./rules/rule.ts";
+import type { CampaignTotals } from "./totals.ts";
+
+/** Each finds what the scenario demands and no run has tested. A failure is always observed by a run, so that its seed repeats it. */
+const finders: readonly ((prepared: Prepared, totals: CampaignTotals) => readonly Observation[])[] = [
+  (_, { operationKinds }) => neverSucceeded(operationKinds),
+];
+
+/** A replay, a regression and a single seed repeat a given run, and are not meant to test all that their scenario demands. */
+function isSearch({ scenario }: Prepared, { asked }: Ending): boolean {
+  return scenario.explicit === undefined && scenario.regression !== true && asked !== 1;
+}
+
+export type CampaignObservation = Classified & CountedObservation;
+
+/** Those of the most runs come first. */
+export function observationsOf(prepared: Prepared, totals: CampaignTotals, ending: Ending): CampaignObservation[] {
+  const { scenario } = prepared;
+  // A failing run ends early, so the gaps of its campaign mean nothing.
+  const hasGaps = scenario.expect.kind === "valid" && totals.counts.invalid === 0 && totals.runs > 0;
+  const ofAllRuns = hasGaps
+    ? finders.flatMap((find) => find(prepared, totals)).map((one) => ({ ...one, times: 0, runs: 0 }))
+    : [];
+  return [...totals.observations.data(), ...ofAllRuns].map((one): CampaignObservation => {
+    const observed = classOf(one, scenario.allow);
+    if (observed !== "untested") return { ...one, class: observed };
+    // What only some runs have left untested was tested by the others.
+    const isUntested = hasGaps && isSearch(prepared, ending) && (one.runs === 0 || one.runs === totals.runs);
+    // The reason of `untestedDemands` has the text.
+    return isUntested ? { ...one, class: "untested", hasDecided: true } : { ...one, class: "gap" };
+  });
+}

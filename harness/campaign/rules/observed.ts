@@ -1,0 +1,29 @@
+/** The rules on observations that prevent a pass, and have not decided the verdict of any run. */
+
+import { withExample } from "../../observations/observation.ts";
+import { countOf } from "../../text/count.ts";
+import { type CampaignObservation, observationsOf } from "../observations.ts";
+import type { Objection, Rule } from "./rule.ts";
+
+const maxTexts = 3;
+
+function objectionTo(observations: readonly CampaignObservation[], code: Objection["code"], start = ""): Objection | undefined {
+  if (observations.length === 0) return undefined;
+  const texts = observations.slice(0, maxTexts).map(withExample);
+  if (observations.length > maxTexts) texts.push(`and ${countOf(observations.length - maxTexts, "other")}`);
+  const subjects = observations.map((one) => [one.code, one.place ?? one.item ?? []].flat().join(" "));
+  return { code, reason: `${start}${texts.join("; ")}`, subjects: [...new Set(subjects)] };
+}
+
+/** A dry run or a search has no seed that would repeat a failure, so that is not a violation. */
+export const observedOutsideRuns: Rule = (prepared, totals, ending) => {
+  const outside = observationsOf(prepared, totals, ending).filter(
+    (one) => one.runs === 0 && one.hasDecided !== true && (one.class === "lacking" || one.class === "failure"),
+  );
+  return objectionTo(outside, "not-judged", "in a run that prepared the search: ");
+};
+
+export const untestedDemands: Rule = (prepared, totals, ending) => {
+  const untested = observationsOf(prepared, totals, ending).filter((one) => one.class === "untested");
+  return objectionTo(untested, "nothing-checked");
+};

@@ -1,0 +1,54 @@
+/** Applies the table of observations (observations/results.ts) to one run, after its checkers have given their verdict. */
+
+import type { Finding } from "../check/checkers/checker.ts";
+import type { Violation } from "../check/checkers/violation.ts";
+import { classOf } from "../observations/allow.ts";
+import { observationRows } from "../observations/codes/index.ts";
+import { type Observation, withExample } from "../observations/observation.ts";
+import type { Scenario } from "../worlds/scenario.ts";
+import type { KnownViolations } from "./known-findings.ts";
+
+/** `decisive` is the observation from which the finding was made, if any. */
+export interface Decision {
+  readonly finding: Finding;
+  readonly decisive?: Observation;
+}
+
+export interface ObservedRun {
+  readonly scenario: Pick<Scenario, "allow">;
+  readonly observations: readonly Observation[];
+  /** When the run ended. */
+  readonly endUs: number;
+  readonly known: Pick<KnownViolations, "pass">;
+}
+
+function violationOf(observation: Observation, endUs: number): Violation {
+  const { code, data, place, atUs = endUs } = observation;
+  const { violates = { family: "checker", check: code, code } } = observationRows[code];
+  const site = violates.family === "contract" ? place : undefined;
+  return { ...violates, sentence: withExample(observation), ...(data && { data }), ...(site !== undefined && { site }), atUs };
+}
+
+/** Any failure may be a consequence of what the simulation lacks, so a violation is only mentioned. */
+function withoutVerdict(lacking: Observation, checked: Finding): Finding {
+  const besides =
+    checked.verdict === "invalid" ? `; the run also violates ${checked.violation.check}, perhaps for that reason` : "";
+  return { verdict: "unknown", sentence: `${withExample(lacking)}${besides}`, code: "cannot-host" };
+}
+
+/**
+ * `checked` is the finding of the checkers. Their violation comes before an observed failure, because it shows what the clients have
+ * suffered. A run that could not be hosted keeps its reason.
+ */
+export function decideWithObservations(checked: Finding, { scenario, observations, endUs, known }: ObservedRun): Decision {
+  if (checked.verdict === "unknown" && checked.code === "cannot-host") return { finding: checked };
+  const lacking = observations.find((one) => classOf(one, scenario.allow) === "lacking");
+  if (lacking !== undefined) return { finding: withoutVerdict(lacking, checked), decisive: lacking };
+  if (checked.verdict === "invalid") return { finding: checked };
+  const failures = observations.filter((one) => classOf(one, scenario.allow) === "failure");
+  for (const decisive of failures.sort((a, b) => (a.atUs ?? endUs) - (b.atUs ?? endUs))) {
+    const finding = known.pass({ verdict: "invalid", violation: violationOf(decisive, endUs) });
+    if (finding.verdict === "invalid") return { finding, decisive };
+  }
+  return { finding: checked };
+}
