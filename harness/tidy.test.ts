@@ -113,7 +113,7 @@ const knowServers: Readonly<Record<string, string>> = {
   run: `alerts failure/reproduce failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
     failure/shrink/simpler failure/shrink/times failure/signature failure/identity kinds metrics/figures
     metrics/holders metrics/kinds prepare reruns reruns/caches run secrets`,
-  project: "inputs start-check user-bundle user-modules",
+  project: "inputs secret-variables start-check user-bundle user-modules",
   campaign: `campaign dispatch executors/executor executors/pool executors/tasks executors/this-thread
     executors/worker expectation baseline/collect/remeasure baseline/figures journal/merge journal/slices
     journal/writer kinds queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
@@ -169,6 +169,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/project/write-file.ts": "files",
   "harness/project/secret-references.ts": "files",
   "harness/project/output-mask.ts": "the environment and the working directory",
+  "harness/project/secret-variables.ts": "the environment and the working directory",
   "harness/text/masked-values.ts": "a test for UTF-8",
   "harness/text/secret-bytes.ts": "decompression",
   "harness/project/process-folders.ts": "files",

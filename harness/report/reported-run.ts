@@ -53,8 +53,12 @@ export interface FolderUse {
   readonly mayBeEdited?: (folder: string) => boolean;
 }
 
-/** Appends a number to the run's folder if the user has edited that folder, or if it is among the lower-case names in `taken`. */
-export function inFreeFolder(reported: ReportedRun, { mayBeEdited }: FolderUse, taken?: ReadonlySet<string>): ReportedRun {
+/** Appends a number to the report's folder if the user has edited that folder, or if it is among the lower-case names in `taken`. */
+export function inFreeFolder<Report extends Pick<ReportedRun, "folder" | "keptFolder">>(
+  reported: Report,
+  { mayBeEdited }: FolderUse,
+  taken?: ReadonlySet<string>,
+): Report & Pick<ReportedRun, "keptFolder"> {
   let { folder, keptFolder } = reported;
   for (let i = 2; ; folder = `${reported.folder}.${i++}`) {
     // Some file systems are case-insensitive.

@@ -1,12 +1,14 @@
 import { expect, it } from "vitest";
 import { namesCredential } from "./credential-names.ts";
 import {
+  basicCredentialsIn,
   credentialsAmong,
   credentialsInArguments,
   credentialsInCode,
   credentialsInData,
   generatedCredentialsInCode,
 } from "./credentials.ts";
+import { looksGenerated } from "./ordinary-values.ts";
 
 const words = (text) => text.trim().split(/\s+/);
 
@@ -79,6 +81,7 @@ it.each([
   'headers: { authorization:\n  "Bearer k3x9q7w2z8" }',
   'args: ["--api-key",\n  "k3x9q7w2z8"]',
   'args: ["--api-key=k3x9q7w2z8"]',
+  'new Headers([["accept", "text/plain"], ["x-api-key", "k3x9q7w2z8"]])',
   'fetch("http://app:k3x9q7w2z8@api/")',
 ])("finds the generated credential in %j", (code) => {
   expect(generatedCredentialsInCode(code).flatMap(Object.values)).toEqual(["k3x9q7w2z8"]);
@@ -92,5 +95,38 @@ it("takes no ordinary text of an app file for a credential", () => {
 
 it("knows a name with a version, and takes no name of a header for a credential", () => {
   expect(namesCredential("PAY_KEY_V2")).toBe(true);
-  expect(generatedCredentialsInCode('const forwarded = ["authorization", "x-correlation-id"];')).toEqual([]);
+  expect(generatedCredentialsInCode('const forwarded = ["authorization", "traceparent-v2", "cookie", "k3x9q7w2z8"];')).toEqual(
+    [],
+  );
+});
+
+it.each(
+  words("k3x9q7w2z8 sk_live_840173926584 qWxRTyuKopBsdFGh zqkvmxwrtplbnaoe 7f3a9c1e-5b2d-4e8f"),
+)("%s looks generated", (value) => expect(looksGenerated(value)).toBe(true));
+
+it.each(
+  words("totalsByUserId totalsByUserIdAndMonthOfYear exportAsCSV international x-correlation-id shop-2024-staging"),
+)("%s does not look generated, and is no credential as the key of a cache", (value) => {
+  expect(looksGenerated(value)).toBe(false);
+  expect(credentialsInCode(`const cacheKey = "${value}";`)).toEqual([]);
+});
+
+it("finds a password that consists of words in code", () => {
+  expect(generatedCredentialsInCode('const password = "plumTreeHouse";')).toEqual([{ PASSWORD: "plumTreeHouse" }]);
+});
+
+it("finds a well-known kind of key under any name, but no identifier with a prefix", () => {
+  const random = "k3X9q7W2z8".repeat(4);
+  const keys = ["sk_live_", "sk-proj-", "ghp_", "xoxb-", "npm_"].map((prefix) => prefix + random);
+  const others = [`price_${random}`, random, "sk-translations-for-the-shop"];
+  expect(credentialsAmong([...keys, ...others].map((value) => ["STRIPE_SK", value])).flatMap(Object.values)).toEqual(keys);
+  expect(generatedCredentialsInCode(`new Stripe("${keys[0]}")`)).toEqual([{ SECRET: keys[0] }]);
+});
+
+it("finds a Basic login in its header and where code encodes it", () => {
+  const found = [{ PASSWORD: "plum tree" }, { AUTHORIZATION: btoa("admin:plum tree") }];
+  expect(basicCredentialsIn(`GET / HTTP/1.1\r\nauthorization: Basic ${btoa("admin:plum tree")}\r\n`)).toEqual(found);
+  expect(generatedCredentialsInCode('"Basic " + btoa("admin:plum tree")')).toEqual(found);
+  expect(generatedCredentialsInCode("Buffer.from('admin:plum tree').toString('base64')")).toEqual(found);
+  expect(generatedCredentialsInCode("Buffer.from('order:created')")).toEqual([]);
 });

@@ -1,6 +1,7 @@
-/** Finds the credentials among settings, by their names or by their place in a command line, a script or a configuration file. */
+/** Finds the credentials among settings, by their names, their shapes or their place in a command line, a script or a configuration file. */
 
 import { kindOfName, namesCredential, variableNameFor } from "./credential-names.ts";
+import { looksGenerated } from "./ordinary-values.ts";
 
 /** Values by name, as in a .env file. */
 export type Variables = Readonly<Record<string, string>>;
@@ -56,17 +57,81 @@ function mayBePassword(text: string): boolean {
   return text.length >= 4 && !reference.test(text) && !mode.test(text);
 }
 
-const looksGenerated = (text: string): boolean =>
-  text.length >= 8 && /\d[A-Za-z]|[a-z]\d\d|[a-z][A-Z].*[a-z][A-Z]|[A-Z]{2}[a-z\d]|\d{8}/.test(text);
+/** Issuers give their keys a prefix so that scanners can recognize them. The prefixes of public identifiers, such as `cus_`, are not listed. */
+const shapes = [
+  String.raw`(?:[rs]k_(?:live|test)_|whsec_|gh[oprsu]_|github_pat_|glpat-|xox[abeprs]-|shp(?:at|ss)_)[\w-]{10,}`,
+  String.raw`(?:sk[_-]|AIza|SG\.[\w-]{16,}\.)[\w-]{20,}`,
+  String.raw`(?:npm|hf)_[A-Za-z\d]{30,}`,
+  String.raw`A[KS]IA[A-Z\d]{16}\b`,
+  // A JSON Web Token.
+  String.raw`eyJ[\w-]{8,}\.eyJ[\w.-]*`,
+].join("|");
+const wholeShape = new RegExp(`^(?:(?:${shapes})$|-----BEGIN [A-Z ]*PRIVATE KEY)`);
+const shapeInText = new RegExp(String.raw`(?:\b|(?<=\\[nrt]))(?:${shapes})`, "g");
+
+/** Whether the value is a well-known kind of key, whatever its name. */
+export const hasCredentialShape = (text: string): boolean => wholeShape.test(text) && looksGenerated(text);
+
+/** The name `key` alone mostly belongs to a map. */
+const namesKeyOfMap = (name: string): boolean => /(?:^|\.)keys?$/.test(name);
 
 /** Whether this setting holds a credential as its whole value. */
 export function isCredential(name: string, text: string): boolean {
+  if (hasCredentialShape(text)) return true;
   const kind = kindOfName(name);
   if (kind === undefined || !mayBePassword(text)) return false;
   if (/^\w+:\/\//.test(text)) return /hook/i.test(name);
   if (kind === "credential" || looksGenerated(text)) return true;
-  // The name `key` alone mostly belongs to a map.
-  return kind === "key" && text.length >= 12 && !/(?:^|\.)keys?$/.test(name);
+  return kind === "key" && text.length >= 12 && !namesKeyOfMap(name);
+}
+
+/** A credential in a program's output, which begins at the index `at`. */
+export interface PrintedCredential {
+  readonly name: string;
+  readonly value: string;
+  readonly at: number;
+}
+
+const printedName = /(?<![\w-])([\w-]+)\\?["']?(?:: ?| ?= ?)\\?["']?(?=[^\s"'`\\,;&$*)}\]][^\s"'`\\]{11})/g;
+/** Without quotes, punctuation ends a value, and a call of a function is none. */
+const printedValue = /(?<=["'])[^\s"'`\\]+|(?!\w*\()[^\s"'`\\,;&)}\]]{12,}/y;
+
+/**
+ * The credentials in a program's output, such as `stripeKey: 'k3x9q7w2z8v4'`, in order and without overlaps. Output has such names for its data
+ * too, so only a generated value counts, and no number, such as a fencing token.
+ */
+export function printedCredentialsIn(text: string): PrintedCredential[] {
+  const named = [...text.matchAll(printedName)].flatMap(({ 0: start, 1: name = "", index }) => {
+    if (!namesCredential(name) || namesKeyOfMap(name)) return [];
+    const at = index + start.length;
+    printedValue.lastIndex = at;
+    const value = printedValue.exec(text)?.[0] ?? "";
+    return /[a-z]/i.test(value) && looksGenerated(value) && isCredential(name, value) ? { name, value, at } : [];
+  });
+  const shaped = [...text.matchAll(shapeInText)].map(({ 0: value, index: at }) => ({ name: "SECRET", value, at }));
+  const found: PrintedCredential[] = [];
+  for (const one of [...named, ...shaped.filter(({ value }) => looksGenerated(value))].sort((a, b) => a.at - b.at)) {
+    const last = found.at(-1);
+    if (last === undefined || one.at >= last.at + last.value.length) found.push(one);
+  }
+  return found;
+}
+
+/** The value of each Basic `Authorization` header in a text, and the password that it encodes. */
+export function basicCredentialsIn(text: string): Variables[] {
+  const headers = [...text.matchAll(/\bauthorization["']?: *["'`]?basic +([\w+/]+=*)/gi)];
+  return asVariables(headers.flatMap(([, encoded]) => foundInBasic(Buffer.from(encoded!, "base64").toString())));
+}
+
+/** `login`: "user:password". A user without a password is a key. */
+function foundInBasic(login: string): Found[] {
+  const [, user, password] = /^([^:]*):(.*)$/.exec(login) ?? [];
+  if (user === undefined) return [];
+  const both: Found[] = [
+    ["PASSWORD", password || user],
+    ["AUTHORIZATION", Buffer.from(login).toString("base64")],
+  ];
+  return both.filter(([, text]) => mayBePassword(text));
 }
 
 function linesOf(text: string): string[] {
@@ -95,12 +160,22 @@ function foundAt(patterns: readonly RegExp[], line: string, needsQuotes = false)
 /** Each value once, under its first name. */
 function asVariables(found: readonly Found[]): Variables[] {
   const names = new Map<string, string>();
-  for (const [name, text] of found) if (!names.has(text)) names.set(text, name);
+  for (const [name, text] of found) if (!names.has(text)) names.set(text, name || "SECRET");
   return [...names].map(([text, name]) => ({ [name]: text }));
 }
 
 const foundIn = (text: string, needsQuotes = false): Found[] =>
   linesOf(text).flatMap((line) => foundAt(places, line, needsQuotes));
+
+/** What gives the next text in source code its name. The previous item of a list does not, unless it is an option. */
+const namesInCode: readonly RegExp[] = [
+  // An assignment, a field or a default.
+  /(?<![\w-])([\w-]+)["'`\]]{0,2}\s*(?:[:=]|\?\?|\|\|)\s*$/,
+  // The first argument of a call, the first half of an entry in a list of entries, or an option.
+  /(?:(?:\(|(?:\[|\],)\s*\[)\s*["'`]|["'`]--)([\w-]+)["'`],\s*$/,
+];
+/** A login that the code encodes for a Basic header. */
+const encodedLogin = /\b(?:btoa\(|Buffer\.from\((?=.*base64))\s*(["'`])((?:(?!\1|\$\{)[^\\\n])+)\1/g;
 
 /** The credentials in a configuration, a script or a command line. */
 export function credentialsIn(text: string): Variables[] {
@@ -120,15 +195,14 @@ export function generatedCredentialsInCode(text: string): Variables[] {
   const found = [...text.matchAll(/(["'`])(?:(?:Bearer|Basic|Token) )?([^\s"'`]{8,})\1/g)].flatMap(
     ({ 2: literal = "", index }): Found[] => {
       const before = text.slice(Math.max(0, index - 100), index).replace(/: *string\b/, "");
-      const name = /(?<![\w-])([\w-]+)["'`\]]{0,2}\s*(?:[:=,]|\?\?|\|\|)\s*$/.exec(before)?.[1] ?? "";
-      const isLikely =
-        looksGenerated(literal) ||
-        (kindOfName(name) === "credential" && literal.length >= 12 && /[\d-]/.test(literal) && !/^x-[a-z-]+$/.test(literal));
+      const name = namesInCode.map((one) => one.exec(before)?.[1]).find((one) => one !== undefined) ?? "";
+      const isLikely = looksGenerated(literal) || (kindOfName(name) === "credential" && !/^[a-z-]{1,11}$/.test(literal));
       const isWhole = isLikely && !/^--|\$\{/.test(literal) && isCredential(name, literal);
       return isWhole ? [[variableNameFor(name), literal]] : foundIn(literal);
     },
   );
-  return asVariables(found);
+  const logins = [...text.matchAll(encodedLogin)].filter(([, , login]) => /^[\w.@+-]+:/.test(login!));
+  return asVariables([...found, ...logins.flatMap(([, , login]) => foundInBasic(login!))]);
 }
 
 /** The credentials among the words of a command. A word with spaces stays one value. */

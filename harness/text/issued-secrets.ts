@@ -1,14 +1,17 @@
 /** Learns the cookies and tokens that a service issues from its HTTP messages, and hides them in any text. */
 
-/** A shorter part of a value, or one without a digit that is not twice as long, may be an ordinary word. */
+import { kindOfName } from "./credential-names.ts";
+import { looksGenerated } from "./ordinary-values.ts";
+
+/** A shorter part of a value may be an ordinary word. */
 const shortest = 12;
 const longWord = new RegExp(`[\\w-]{${shortest},}`, "g");
-const isGenerated = (word: string): boolean => /\d/.test(word) || word.length >= 2 * shortest;
 
-const header = /^([\w-]*(?:cookie|authorization|token|api-?key)): *(.*)/gim;
-const jsonField = /"[\w-]*(?:token|api[_-]?key|secret)" *: *"([^"]+)"/gi;
+const header = /^([\w-]+): *(.{12,})/gm;
+const jsonField = /"([\w-]+)" *: *"([^"]{12,})"/g;
 
-function valuesOfHeader(name: string, text: string): string[] {
+function credentialsOf(name: string, text: string): string[] {
+  if (kindOfName(name) !== "credential") return [];
   if (!/cookie$/i.test(name)) return [text];
   const pairs = text.split(";", /^set-/i.test(name) ? 1 : undefined);
   return pairs.map((pair) => pair.slice(pair.indexOf("=") + 1));
@@ -25,14 +28,12 @@ export class IssuedSecrets {
 
   /** `message`: a request or a response, or a part of one. */
   learn(message: string): void {
-    const values = [
-      ...[...message.matchAll(header)].flatMap(([, name, text]) => valuesOfHeader(name!, text!)),
-      ...[...message.matchAll(jsonField)].map(([, value]) => value!),
-    ];
+    const named = [...message.matchAll(header), ...message.matchAll(jsonField)];
+    const values = named.flatMap(([, name, text]) => credentialsOf(name!, text!));
     // A service stores a value without the escapes of its cookie.
     for (const word of values.flatMap((value) => value.replace(/%[\da-f]{2}/gi, " ").match(longWord) ?? [])) {
       const start = word.slice(0, shortest);
-      if (isGenerated(word)) this.words.set(start, (this.words.get(start) ?? new Set<string>()).add(word));
+      if (looksGenerated(word)) this.words.set(start, (this.words.get(start) ?? new Set<string>()).add(word));
     }
   }
 

@@ -28,7 +28,20 @@ export function hasOnlyCommonWords(value: string): boolean {
   return value.split(/[\s.:/_-]+/).every((word) => /^\d{0,5}$/.test(word) || isCommonWord(word));
 }
 
-/** Whether the value is a part of one of the names that reports show anyway. A value that looks generated never is, as in `POST /hooks/k3x9q`. */
+/** Whether letters are random. An identifier such as `totalsByUserId` consists of words, with at most one abbreviation such as `Db`. */
+function areRandomLetters(letters: string): boolean {
+  const words = letters.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g)!;
+  const abbreviations = words.filter((word) => word.length === 1 || !/[aeiouy]/i.test(word));
+  return abbreviations.length > 1 || words.some((word) => word.length >= 24 || /[^aeiouy]{6}/i.test(word));
+}
+
+/** The one test for whether a value was generated, as a key or a token is, and not composed of words. */
+export function looksGenerated(value: string): boolean {
+  if (value.length < 8) return false;
+  return /\d[a-z]|[a-z]\d[\d_]|\d{8}/i.test(value) || (value.match(/[a-z]{8,}/gi) ?? []).some(areRandomLetters);
+}
+
+/** Whether the value is a part of one of the names that reports show anyway. Only words count, so the end of `POST /hooks/k3x9q` does not. */
 export function isPartOfName(value: string, names: readonly string[]): boolean {
   return /^\/?(?:(?:[A-Z]?[a-z]{1,16}|[A-Z]{1,8})\d?(?:[-_./]|$))+\d?$/.test(value) && names.some((name) => name.includes(value));
 }

@@ -192,3 +192,14 @@ it("finds a printed setting whatever its punctuation, and leaves a call of a fun
   expect(printedSettingsIn(text).flatMap(Object.values)).toEqual(["sk_live_840173926584", "k3x9&q7w2z8pear", "k3x9q7w2z8pear"]);
   expect(printedSettingsIn("where password = sha256(convert_to($1, 'UTF8'))")).toEqual([]);
 });
+
+it("masks a printed value under any name of a credential, and a well-known kind of key anywhere", () => {
+  const { mask } = new Secrets([], { hidesTokens: "always" });
+  const names = ["stripeKey", "db_pass", "x-hook-signature", "SESSION_ID"];
+  for (const name of names) expect(mask(`{ ${name}: 'k3x9q7w2z8v4' }`)).toBe(`{ ${name}: '***' }`);
+  expect(mask("url: 'http://a/?token=k3x9q7w2z8v4&b=1', bad key sk_live_840173926584.")).toBe(
+    "url: 'http://a/?token=***&b=1', bad key ***.",
+  );
+  const data = "{ key: 'k3x9q7w2z8v4', cacheKey: 'k3x9q7w2z8v4', fencingToken: 1700000000123, storageKey: 'totalsByUserId' }";
+  expect(mask(data)).toBe(data);
+});

@@ -13,7 +13,7 @@
 
 import escapeStringRegexp from "escape-string-regexp";
 import { kindOfName, variableNameFor } from "./credential-names.ts";
-import type { Variables } from "./credentials.ts";
+import { printedCredentialsIn, type Variables } from "./credentials.ts";
 import { hasOnlyCommonWords, isCommonWord, isPartOfName, isShort } from "./ordinary-values.ts";
 import { ByteLists } from "./secret-bytes.ts";
 import {
@@ -35,25 +35,23 @@ const shortestBeforeEllipsis = 6;
 /** A longer secret is sought only in its usual encodings, because its pattern would be too large. */
 const longestEscaped = 500;
 
-/** A service may sign a token with its real key during a run. This matches one in its header, and a JSON Web Token anywhere. */
-const issuedToken =
-  /(?<=[Aa]uthorization["']?: ?["']?(?:Bearer (?=[\w.~+/=|-]{8})|Basic ))[\w.~+/=|-]+|\beyJ[\w-]{8,}\.eyJ[\w.-]*/g;
-/** A program may print a setting from a file that seedquake does not know, such as `apiKey: 'k3x9q7w2z8'`. */
-const printedSetting =
-  /((?:password|secret|(?:api|access|private|secret)[_-]?key|(?:auth|api|access|refresh)[_-]?token)\\?["']?(?:: ?| ?= ?)\\?["']?)((?<=["'])[^\s"'`\\,;&$*)}\]][^\s"'`\\]{11,}|(?!\w*\()[^\s"'`\\,;&$*)}\]][^\s"'`\\,;&)}\]]{11,})/gi;
-const isGenerated = (value: string): boolean => /\d[a-z]|[a-z]\d\w|[a-z]_\d{12}/i.test(value);
+/** A service may sign a token with its real key during a run. This matches one in its header. */
+const issuedToken = /(?<=[Aa]uthorization["']?: ?["']?(?:Bearer (?=[\w.~+/=|-]{8})|Basic ))[\w.~+/=|-]+/g;
 
 /** The settings that the mask hides in this text, so that they can be masked elsewhere too. */
 export function printedSettingsIn(text: string): Variables[] {
-  const found = [...text.matchAll(printedSetting)].filter(([, , value]) => isGenerated(value!));
-  return found.map(([, name, value]) => ({ [variableNameFor(name!)]: value! }));
+  return printedCredentialsIn(text).map(({ name, value }) => ({ [variableNameFor(name)]: value }));
 }
 
-/** Hides the tokens and keys that can be recognized without knowing them. */
-function withoutTokens(text: string): string {
-  return text
-    .replace(issuedToken, "***")
-    .replace(printedSetting, (whole, name: string, value: string) => (isGenerated(value) ? `${name}***` : whole));
+/** Hides the tokens and keys that can be recognized without knowing them. A program may print them from a file that seedquake does not know. */
+export function withoutTokens(text: string): string {
+  const rest = text.replace(issuedToken, "***");
+  let [masked, end] = ["", 0];
+  for (const { value, at } of printedCredentialsIn(rest)) {
+    masked += `${rest.slice(end, at)}***`;
+    end = at + value.length;
+  }
+  return masked + rest.slice(end);
 }
 
 const reference = /\{\{secret:([^{}]+)\}\}/g;

@@ -5,9 +5,9 @@
 
 import { readProjectEnvFiles } from "../../hosts/common/env-files.ts";
 import { environmentSecrets, rememberSecrets } from "../../project/output-mask.ts";
+import { credentialsAround, typedName, withVariables } from "../../project/secret-variables.ts";
 import { maskingOf, type ScenarioSecrets, withoutSecrets } from "../../run/secrets.ts";
-import { variableNameFor } from "../../text/credential-names.ts";
-import { credentialsAmong, credentialsInData, type Variables } from "../../text/credentials.ts";
+import { credentialsInData, type Variables } from "../../text/credentials.ts";
 import { mapTexts } from "../../text/masked-values.ts";
 import { type Mask, printedSettingsIn, Secrets } from "../../text/secrets.ts";
 import type { SavedRace, SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
@@ -18,15 +18,6 @@ import type { Invocation } from "./flags.ts";
 const maxPrinted = 100;
 
 const assignmentOf = (text: string): [name: string, value: string] => text.split(/=(.*)/s, 2) as [string, string];
-
-/** The variable from which `replay` takes a credential that was typed. */
-const typedName = (name: string): string => `SEEDQUAKE_${variableNameFor(name)}`;
-
-/** The credentials that another command can find again by their names. */
-const credentialsAround = (envFiles: readonly Variables[]): Variables[] => [
-  ...environmentSecrets(),
-  ...credentialsAmong(envFiles.flatMap((file) => Object.entries(file))),
-];
 
 /** The names in a finding that reports show, even if a variable has one as its value. */
 function namesIn({ race, effects, statements }: SuiteFinding): string[] {
@@ -95,18 +86,12 @@ export class RaceSecrets {
 
 /** The invocation of a race file, with the values to which it refers. @throws UsageError if one of them is not set */
 export function withSecretValues(stored: Invocation, file: string): Invocation {
-  if (!JSON.stringify(stored).includes("{{secret:")) return stored;
-  const envFiles = readProjectEnvFiles(process.cwd());
-  const secrets = new Secrets(credentialsAround(envFiles));
-  const lookUp = (name: string): string => {
-    const value = process.env[name] ?? envFiles.find((variables) => Object.hasOwn(variables, name))?.[name];
-    if (value !== undefined) return value;
+  return withVariables(stored, (name) => {
     throw new UsageError(
       `${file}: the command refers to {{secret:${name}}}, which is not set; set ${name} in the environment, or write the value in place of the reference`,
       "race-file",
     );
-  };
-  return mapTexts(stored, (text) => secrets.resolve(text, lookUp));
+  });
 }
 
 /** Masks output that arrives in pieces. A secret may lie across two of them, so only whole lines pass until `end` is called. */

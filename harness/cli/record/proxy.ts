@@ -5,9 +5,31 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
+import { withoutVolatile } from "../../text/volatile.ts";
 
 export interface Recording {
-  readonly log: { readonly version: string; readonly creator: object; readonly entries: readonly object[] };
+  readonly log: { readonly version: string; readonly creator: object; readonly entries: readonly Entry[] };
+}
+
+export interface Header {
+  readonly name: string;
+  readonly value: string;
+}
+
+/** A request and its response. */
+export interface Entry {
+  readonly startedDateTime: string;
+  readonly request: {
+    readonly method: string | undefined;
+    readonly url: string;
+    readonly headers: readonly Header[];
+    readonly postData?: { readonly mimeType: string; readonly text: string | undefined };
+  };
+  readonly response: {
+    readonly status: number | undefined;
+    readonly headers: readonly Header[];
+    readonly content: { readonly mimeType: string; readonly size?: number; readonly text?: string };
+  };
 }
 
 export interface Recorder {
@@ -23,7 +45,7 @@ const isText = /^text\/(?:html|plain)|json/;
 
 /** `target`: the app's origin. `port` 0 chooses a free one. `log` gets a line for each request. @throws if the port cannot be used */
 export async function startRecorder(target: URL, port: number, log: (line: string) => void): Promise<Recorder> {
-  const entries: object[] = [];
+  const entries: Entry[] = [];
   const address = { host: target.hostname.replace(/^\[|\]$/g, ""), port: Number(target.port || 80) };
   const tunnels = new Set<Duplex>();
 
@@ -45,7 +67,7 @@ export async function startRecorder(target: URL, port: number, log: (line: strin
         const [body, content] = [sent(), received()];
         const text = body?.toString();
         const isKept = body !== undefined && isUtf8(body);
-        log(`${method} ${path} ${reply.statusCode}${isKept ? "" : " (not recorded: its body is binary or too large)"}`);
+        log(`${nameOf(asked)} ${reply.statusCode}${isKept ? "" : " (not recorded: its body is binary or too large)"}`);
         if (!isKept) return;
         entries.push({
           startedDateTime,
@@ -66,7 +88,7 @@ export async function startRecorder(target: URL, port: number, log: (line: strin
     });
     upstream.on("error", (error: NodeJS.ErrnoException) => {
       if (response.headersSent || response.destroyed) return void response.destroy();
-      const line = `${method} ${path} did not reach ${target.origin} (${error.code}); is the app running?`;
+      const line = `${nameOf(asked)} did not reach ${target.origin} (${error.code}); is the app running?`;
       log(line);
       response.writeHead(502, { "content-type": "text/plain" }).end(`${line}\n`);
     });
@@ -75,7 +97,7 @@ export async function startRecorder(target: URL, port: number, log: (line: strin
   };
 
   const server = createServer(forward).on("upgrade", (asked: IncomingMessage, near: Duplex, head: Buffer) => {
-    log(`${asked.method} ${asked.url} (not recorded: it opens a WebSocket)`);
+    log(`${nameOf(asked)} (not recorded: it opens a WebSocket)`);
     const far = connect(address);
     const lines = pairsOf(asked).map(({ name, value }) => `${name}: ${value}\r\n`);
     far.write(`${asked.method} ${asked.url} HTTP/1.1\r\n${lines.join("")}\r\n`);
@@ -94,6 +116,9 @@ export async function startRecorder(target: URL, port: number, log: (line: strin
   };
 }
 
+/** A request for the console. Its query and the random parts of its path may be credentials. */
+const nameOf = ({ method, url = "/" }: IncomingMessage): string => `${method} ${withoutVolatile(url.split("?")[0]!)}`;
+
 /** Returns a function for the body so far, which is undefined if it is too large. */
 function collect(message: IncomingMessage): () => Buffer | undefined {
   const chunks: Buffer[] = [];
@@ -105,5 +130,5 @@ function collect(message: IncomingMessage): () => Buffer | undefined {
   return () => (length <= maxBodyBytes ? Buffer.concat(chunks) : undefined);
 }
 
-const pairsOf = ({ rawHeaders }: IncomingMessage): { name: string; value: string }[] =>
+const pairsOf = ({ rawHeaders }: IncomingMessage): Header[] =>
   rawHeaders.flatMap((name, i) => (i % 2 === 0 ? [{ name, value: rawHeaders[i + 1]! }] : []));

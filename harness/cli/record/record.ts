@@ -1,11 +1,14 @@
 /** seedquake record: records the requests of a browser or a test suite for the workload `api`. */
 
 import { rmSync, writeFileSync } from "node:fs";
+import { readProjectEnvFiles } from "../../hosts/common/env-files.ts";
+import { credentialsAround } from "../../project/secret-variables.ts";
 import { writeUserFile } from "../../project/write-file.ts";
 import { describeRecording, readRecording } from "../../web/races/requests/har.ts";
 import type { Add } from "../command.ts";
 import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { withoutCredentials } from "./credentials.ts";
 import { type Recording, startRecorder } from "./proxy.ts";
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -35,7 +38,7 @@ Examples:
         );
       });
       try {
-        // It will hold passwords and tokens.
+        // It will hold the data of an account.
         writeFileSync(file, "", { flag: "wx", mode: 0o600 });
       } catch (error) {
         recorder.stop();
@@ -76,8 +79,10 @@ function save(file: string, recording: Recording): number {
     complain("no request was recorded, so no file was written");
     return exit.usage;
   }
-  writeUserFile(file, `${JSON.stringify(recording, null, 2)}\n`);
-  const usable = readRecording(recording);
+  const { entries, typed } = withoutCredentials(recording.log.entries, credentialsAround(readProjectEnvFiles(process.cwd())));
+  const stored = { log: { ...recording.log, entries } };
+  writeUserFile(file, `${JSON.stringify(stored, null, 2)}\n`);
+  const usable = readRecording(stored);
   if (typeof usable === "string") {
     complain(`wrote ${file}, but a scenario cannot use it: ${usable}`);
     return exit.usage;
@@ -86,6 +91,10 @@ function save(file: string, recording: Recording): number {
     `wrote ${file} with ${usable.exchanges.length} requests; name it as \`har\` of the workload api, by its path from the scenario`,
   );
   for (const note of describeRecording(usable, file)) out(note);
-  out("it contains the passwords, tokens and cookies of the session, so commit it only if they belong to a test account");
+  if (typed.length > 0)
+    out(
+      "it has a reference in place of each credential; before you run it, set these variables in the environment or in a .env file:",
+    );
+  for (const { variable, place } of typed) out(`  ${variable}: ${place}`);
   return exit.asExpected;
 }

@@ -6,7 +6,7 @@ import { search } from "../../campaign/studies/threshold.ts";
 import { readText } from "../../project/load.ts";
 import { checksumsName, checksumsOf, mayBeEdited } from "../../report/edited-folders.ts";
 import { folderName, inFolder, reportedFailures } from "../../report/index.ts";
-import { replayOf } from "../../report/reported-run.ts";
+import { inFreeFolder, replayOf } from "../../report/reported-run.ts";
 import {
   type ThresholdReport,
   type Trial,
@@ -30,10 +30,10 @@ import {
   withAmount,
 } from "../../scenario/index.ts";
 import type { Add } from "../command.ts";
-import { addIsolationFlag } from "../consent.ts";
+import { addIsolationFlag, consentFlag } from "../consent.ts";
 import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, outOption, seed, usualSeed, workersOption } from "../options.ts";
-import { folderToWrite } from "../reports-folder.ts";
+import { folderToRead, folderToWrite } from "../reports-folder.ts";
 import { setting } from "../setting.ts";
 import { exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
@@ -42,6 +42,7 @@ import { runStudy, type Study, type StudyFlags } from "./runner.ts";
 
 /** The scenario with the smallest value that fails. */
 const failingName = "fails.yaml";
+const fileGroups = ["threshold", "reports"] as const;
 
 interface ThresholdFlags extends StudyFlags {
   readonly over: string;
@@ -84,11 +85,12 @@ Examples:
 
 /** The wanted folder, or one with a number appended if the user may have edited its failing scenario. */
 function uneditedFolder(wanted: string): string {
-  for (let i = 1; ; i++) {
-    const folder = folderToWrite(i === 1 ? wanted : `${wanted}.${i}`, ["threshold", "reports"]);
-    if (!mayBeEdited(folder)) return folder;
-    out(`note: ${folder} was kept, because it was edited or is from an earlier version`);
-  }
+  const { folder, keptFolder } = inFreeFolder(
+    { folder: wanted },
+    { mayBeEdited: (one) => mayBeEdited(folderToRead(one, fileGroups)) },
+  );
+  if (keptFolder !== undefined) out(`note: ${keptFolder} was kept, because it was edited or is from an earlier version`);
+  return folderToWrite(folder, fileGroups);
 }
 
 function writeFailing(folder: string, text: string): void {
@@ -168,7 +170,7 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     else if (report.threshold.odd.length > 0) noteProblem("unclear-threshold");
     out("");
     for (const line of triedLines(report)) out(`  ${line}`);
-    if (report.replay !== undefined) out(`\nreplay  ${paint("cyan", report.replay)}`);
+    if (report.replay !== undefined) out(`\nreplay  ${paint("cyan", report.replay + consentFlag())}`);
     writePage(inFolder(reports, "threshold.txt"), thresholdText(report));
     writePage(inFolder(reports, "threshold.json"), thresholdJson(report));
     out(`report  ${inFolder(reports, "threshold.txt")}`);

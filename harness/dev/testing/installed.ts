@@ -77,6 +77,7 @@ describe("the package", () => {
       "harness/protocol/edits.js",
       "harness/text/credential-names.js",
       "harness/text/issued-secrets.js",
+      "harness/text/ordinary-values.js",
       "harness/text/suggest.js",
       "harness/check/servers/requests.js",
       "bundle/wasi-guest.cjs",

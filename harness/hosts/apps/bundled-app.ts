@@ -8,7 +8,7 @@ import type { ResultCache } from "../../worlds/servers/world.ts";
 import { type PlainTarget, targetVariable } from "../clients/attach.ts";
 import type { App } from "../common/define.ts";
 import { readEnvFile } from "../common/env-files.ts";
-import { credentialsInAppFile, RunMask } from "../common/run-secrets.ts";
+import { credentialsInAppFiles, RunMask } from "../common/run-secrets.ts";
 import type { Platform } from "../containers/common/platform.ts";
 import { home, usualFolders } from "../machine/disk/folders.ts";
 import { decodeFiles, type Image, makeImage, type StartFiles } from "../machine/disk/image.ts";
@@ -78,7 +78,7 @@ export class BundledApp {
       ...keys,
     ];
     this.publicNames = [...roles.map(({ name }) => name), ...(this.platform?.publicNames ?? [])];
-    this.maskedSecrets = [...this.secrets, ...credentialsInAppFile(hosted.name)];
+    this.maskedSecrets = [...this.secrets, ...credentialsInAppFiles([hosted.name, ...(hosted.imports ?? [])])];
     this.runMask = new RunMask(this.maskedSecrets, this.publicNames);
     this.machineOptions = {
       discovery: this.discovery,

@@ -26,6 +26,8 @@ export interface HostedApp {
   readonly hasStatus?: boolean;
   /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
   readonly client: string;
+  /** The user's modules that the app's file imports, relative to the working directory. */
+  readonly imports?: readonly string[];
   readonly nativeClient?: HostedNative;
   /** Its paths count from the working directory. `images`: by service, or by their names. `hash` makes the bundle change with the file. */
   readonly platform?:

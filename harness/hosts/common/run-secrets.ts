@@ -4,10 +4,10 @@
  */
 
 import { readFileSync } from "node:fs";
-import { credentialsInData, generatedCredentialsInCode, type Variables } from "../../text/credentials.ts";
+import { basicCredentialsIn, credentialsInData, generatedCredentialsInCode, type Variables } from "../../text/credentials.ts";
 import { IssuedSecrets } from "../../text/issued-secrets.ts";
 import { orElse } from "../../text/or-else.ts";
-import { type Mask, Secrets } from "../../text/secrets.ts";
+import { type Mask, Secrets, withoutTokens } from "../../text/secrets.ts";
 
 /** What any run of this thread has learned. It only grows. */
 export const learnedSecrets: Variables[] = [];
@@ -17,10 +17,22 @@ const positions = new Map<string, readonly number[]>();
 /** Settings that differ in each run must not fill the memory. */
 const maxRemembered = 1_000;
 
-let ofRun = { positions: new Set<number>(), key: "", issued: new IssuedSecrets() };
+/** Clients may log in with new passwords in each run. Beyond this many, only the run that uses a password masks it. */
+const maxLogins = 100;
+
+/** `secrets`: by their JSON. `key` identifies them all. */
+const newRun = () => ({ secrets: new Map<string, Variables>(), key: "", issued: new IssuedSecrets() });
+let ofRun = newRun();
 
 export function beginRunSecrets(): void {
-  ofRun = { positions: new Set(), key: "", issued: new IssuedSecrets() };
+  ofRun = newRun();
+}
+
+function learnForRun(secret: Variables): void {
+  const json = JSON.stringify(secret);
+  if (ofRun.secrets.has(json)) return;
+  ofRun.secrets.set(json, secret);
+  ofRun.key += json;
 }
 
 function positionOf(secret: Variables): number {
@@ -33,19 +45,26 @@ export function withSecretsLearned<Settings>(settings: Settings): Settings {
   const key = JSON.stringify(settings) ?? "";
   if (positions.size === maxRemembered) positions.clear();
   if (!positions.has(key)) positions.set(key, credentialsInData(settings).map(positionOf));
-  for (const position of positions.get(key)!) ofRun.positions.add(position);
-  ofRun.key = [...ofRun.positions].join();
+  for (const position of positions.get(key)!) learnForRun(learnedSecrets[position]!);
   return settings;
 }
 
-/** Learns the cookies and tokens in a request or a response. */
+/** Learns the cookies, tokens and Basic credentials in a request or a response. */
 export function learnFromHttp(message: string): void {
   ofRun.issued.learn(message);
+  for (const secret of basicCredentialsIn(message)) {
+    learnForRun(secret);
+    if (learnedSecrets.length < maxLogins) positionOf(secret);
+  }
 }
 
-/** The credentials that are written in an app file, as in a header of its `operate`. A compose file or a chart has its own reader. */
-export function credentialsInAppFile(path: string): Variables[] {
-  return /\.[cm]?[jt]sx?$/.test(path) ? generatedCredentialsInCode(orElse(() => readFileSync(path, "utf8"), "")) : [];
+/**
+ * The credentials that are written in an app file and in the modules that it imports, as in a header of its `operate`. A compose file or a chart
+ * has its own reader.
+ */
+export function credentialsInAppFiles(paths: readonly string[]): Variables[] {
+  const modules = paths.filter((path) => /\.(?:[cm]?[jt]sx?|json)$/.test(path));
+  return modules.flatMap((path) => generatedCredentialsInCode(orElse(() => readFileSync(path, "utf8"), "")));
 }
 
 /** The mask of a system's runs. */
@@ -60,21 +79,22 @@ export class RunMask {
     this.names = names;
   }
 
-  /** Whether the current run has nothing to hide so far. */
+  /** Whether the current run has no known secret so far. */
   get isEmpty(): boolean {
     return this.secrets.isEmpty && ofRun.issued.isEmpty;
   }
 
   readonly mask: Mask = (text) => {
-    const masked = this.secrets.mask(text);
+    const { secrets } = this;
+    // A program may have keys of which seedquake knows none.
+    const masked = secrets.isEmpty ? withoutTokens(text) : secrets.mask(text);
     return ofRun.issued.isEmpty ? masked : ofRun.issued.mask(masked);
   };
 
   private get secrets(): Secrets {
     let secrets = this.byKey.get(ofRun.key);
     if (secrets === undefined) {
-      const learned = [...ofRun.positions].map((position) => learnedSecrets[position]!);
-      secrets = new Secrets([...this.given, ...learned], { names: this.names });
+      secrets = new Secrets([...this.given, ...ofRun.secrets.values()], { names: this.names });
       if (this.byKey.size === maxRemembered) this.byKey.clear();
       this.byKey.set(ofRun.key, secrets);
     }

@@ -8,7 +8,7 @@ import { readEnvFile, readProjectEnvFiles } from "../common/env-files.ts";
 import { selectorOf } from "../common/facts.ts";
 import type { Clients } from "../common/maelstrom/client.ts";
 import { masked } from "../common/masked-recording.ts";
-import { beginRunSecrets, credentialsInAppFile, learnedSecrets, RunMask } from "../common/run-secrets.ts";
+import { beginRunSecrets, credentialsInAppFiles, learnedSecrets, RunMask } from "../common/run-secrets.ts";
 import { scanProject } from "../nodejs/coverage/scan.ts";
 import { collectObservations, isObserving } from "../nodejs/diagnostics/observations.ts";
 import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
@@ -35,6 +35,8 @@ export interface LiveApp extends Omit<AppFiles, "kept" | "isIsolated">, AppIsola
   readonly services: Readonly<Record<string, string>>;
   /** The files whose values reports must not show. */
   readonly envFiles: readonly string[];
+  /** The user's modules that the app's file imports, relative to the working directory. */
+  readonly imports: readonly string[];
   readonly maintenance: readonly string[];
   readonly doesNotTolerate: readonly string[];
   readonly facts: Readonly<Record<string, { readonly source: string; readonly flags: string }>>;
@@ -110,7 +112,11 @@ export function hostLive(app: LiveApp, folder: string): System {
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
   );
-  const secrets = [...app.envFiles.map((file) => readEnvFile(file)), ...readProjectEnvFiles(root), ...credentialsInAppFile(name)];
+  const secrets = [
+    ...app.envFiles.map((file) => readEnvFile(file)),
+    ...readProjectEnvFiles(root),
+    ...credentialsInAppFiles([name, ...app.imports]),
+  ];
   const runMask = new RunMask(
     secrets,
     roles.map((role) => role.name),
@@ -176,7 +182,7 @@ export function hostLive(app: LiveApp, folder: string): System {
         cluster: (given, remote) => new ProxiedCluster(given, remote),
       });
       if (observations !== undefined) collectObservations(observations);
-      return runMask.isEmpty ? recording : masked(recording, runMask.mask);
+      return masked(recording, runMask.mask);
     },
   };
   const goals = Object.keys(facts);

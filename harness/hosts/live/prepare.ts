@@ -14,7 +14,7 @@ import { checkResponses } from "../apps/stubs/http-stub.ts";
 import type { App } from "../common/define.ts";
 import { containersAreNotLive, hasContainers } from "../common/native-roles.ts";
 import { findReplacements } from "../nodejs/add-ons/replace.ts";
-import { type Bundle, BundleError, rootOf } from "../nodejs/modules/bundle.ts";
+import { type Bundle, BundleError, ownImportsOf, rootOf } from "../nodejs/modules/bundle.ts";
 import { Resolver } from "../nodejs/modules/resolve.ts";
 import { listRoleFiles } from "../nodejs/modules/role-files.ts";
 import { compileWithTypeScript } from "../nodejs/modules/translate.ts";
@@ -54,7 +54,8 @@ export async function prepareLive(
   const [from, root] = [dirname(path), rootOf(path)];
   const places = { "import.meta.url": pathToFileURL(path).href, "import.meta.dirname": from, __dirname: from };
   const define = Object.fromEntries(Object.entries(places).map(([key, value]) => [key, JSON.stringify(value)]));
-  const appBundle = named((await bundle(path, { format: "esm", define })).text);
+  const { text, inputs } = await bundle(path, { format: "esm", define });
+  const appBundle = named(text);
   const app = JSON.parse(
     definition === undefined ? await readOutline(name, path, appBundle, consent) : outlineText(definition),
   ) as Outline;
@@ -119,6 +120,7 @@ export async function prepareLive(
     ...nativePrograms,
     isolation,
     envFiles,
+    imports: ownImportsOf(resolve(path), inputs),
     needed: [...nativePrograms.needed, ...envFiles, ...scripts],
   };
   const module = `import { hostLive } from "seedquake:live";\nexport const protocol = Object.assign(hostLive(${JSON.stringify(live)}, import.meta.url), ${JSON.stringify({ notes, unavailable })});\n`;

@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { TextDecoding } from "../../check/formats/bytes.ts";
 import { reportPaths } from "../../hosts/common/inputs.ts";
+import { withVariables } from "../../project/secret-variables.ts";
 import { UserModuleError } from "../../project/user-bundle.ts";
 import { readRecording } from "../races/requests/har.ts";
 import { maxNesting, whyNoOpenApi } from "../races/requests/openapi.ts";
@@ -13,7 +14,13 @@ const refusal = (message: string): Error => new UserModuleError(message, "own-fi
 
 /** @throws UserModuleError */
 export async function readHar(name: string, path: string): Promise<unknown> {
-  const recording = readRecording(readData(name, path));
+  const data = withVariables(readData(name, path), (variable) => {
+    throw new UserModuleError(
+      `${name}: a request refers to {{secret:${variable}}}, which is not set; set ${variable} in the environment or in a .env file to the value that was recorded`,
+      "unknown-name",
+    );
+  });
+  const recording = readRecording(data);
   if (typeof recording === "string") throw refusal(`${name}: ${recording}`);
   return recording;
 }

@@ -64,6 +64,15 @@ describe("the entry", () => {
 });
 
 describe("the environment", () => {
+  it("has a stand-in of the same form for a key in the example", () => {
+    const example = "STRIPE_SK=sk_live_k3X9q7W2z8v4\nBROKER=amqp://app:k3x9q7w2z8@broker\nJWT_SECRET=change-me";
+    expect(survey(["pg"], { ".env.example": example }).environment.values).toMatchObject({
+      STRIPE_SK: "sk_live_0123456789ab",
+      BROKER: "amqp://app:0123456789@broker",
+      JWT_SECRET: "change-me",
+    });
+  });
+
   it("is the example's, with the addresses of the simulated databases", () => {
     const example =
       'export DATABASE_URL="postgresql://u:p@prod.example.com/x?ssl=true"\r\nREDISHOST=\r\nPORT=8080 # web\r\nJWT_SECRET=\r\nMODE=a\r\n';

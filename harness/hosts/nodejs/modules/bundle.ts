@@ -34,6 +34,8 @@ export interface ProgramBundle extends Bundle {
   readonly shown: readonly string[];
   /** Whether it or one of its packages imports node:fs. */
   readonly usesFiles: boolean;
+  /** The real paths of its modules, also those of packages. */
+  readonly modules: readonly string[];
 }
 
 /** What the text of a ProgramBundle holds. */
@@ -129,16 +131,24 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   const text = JSON.stringify({ ...packed, unused });
   const usesFiles = all().some(({ names }) => names.some(([name]) => /^(?:node:)?fs(?:\/promises)?$/.test(name)));
   const shown = [...ofProject, ...filesOfPackages(all())];
-  return { name: `${hash.digest("hex").slice(0, 16)}.code.json`, text, entry: file, shown, usesFiles };
+  const name = `${hash.digest("hex").slice(0, 16)}.code.json`;
+  return { name, text, entry: file, shown, usesFiles, modules: all().map((one) => one.file) };
 }
 
 /** A lockfile stands for the files of packages, and for those of seedquake's built-in clients. */
 function reported(outline: Outline): Outline {
-  if (!isInPackage(outline.file) && !outline.file.startsWith(ourFolder)) reportPaths([outline.file]);
+  if (isOfUser(outline.file)) reportPaths([outline.file]);
   return outline;
 }
 
 const ourFolder = fileURLToPath(new URL("../../../", import.meta.url));
+const isOfUser = (file: string): boolean => !isInPackage(file) && !file.startsWith(ourFolder);
+
+/** The user's own files among the modules of the program `entry`, without that one, relative to the working directory. */
+export function ownImportsOf(entry: string, modules: readonly string[]): string[] {
+  const own = modules.filter((file) => file !== entry && isOfUser(file));
+  return own.map((file) => relative(process.cwd(), file).replaceAll("\\", "/"));
+}
 
 /** In a project with more files, those that no text names are translated when they are asked for. Most of them never are. */
 const maxAhead = 200;

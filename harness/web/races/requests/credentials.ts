@@ -1,7 +1,7 @@
 /** Finds the passwords, tokens and keys that the requests of a HAR file carry. */
 
 import { namesCredential } from "../../../text/credential-names.ts";
-import type { Variables } from "../../../text/secrets.ts";
+import { hasCredentialShape, type Variables } from "../../../text/credentials.ts";
 import { isIdempotencyKey } from "../call.ts";
 import type { Exchange } from "./har.ts";
 
@@ -11,7 +11,7 @@ export function credentialsOf(exchanges: readonly Exchange[]): Variables[] {
   const visit = (value: unknown, name: string): void => {
     if (Array.isArray(value)) for (const item of value) visit(item, name);
     else if (typeof value === "object" && value !== null) for (const [key, field] of Object.entries(value)) visit(field, key);
-    else if (typeof value === "string" && namesCredential(name) && !isIdempotencyKey(name)) {
+    else if (typeof value === "string" && (namesCredential(name) || hasCredentialShape(value)) && !isIdempotencyKey(name)) {
       const secret = /authorization/i.test(name) ? value.replace(/^\w+ +/, "") : value;
       if (!names.has(secret)) names.set(secret, `HAR_${name.toUpperCase().replace(/\W/g, "_")}`);
     }
@@ -42,7 +42,7 @@ export function credentialsOf(exchanges: readonly Exchange[]): Variables[] {
 }
 
 /** The fields of a body in JSON, in multipart/form-data or URL-encoded. */
-function fieldsOf(text: string): Iterable<readonly [string, unknown]> {
+export function fieldsOf(text: string): Iterable<readonly [string, unknown]> {
   try {
     return [["", JSON.parse(text)]];
   } catch {

@@ -1,13 +1,13 @@
-/** No output has a secret that an app gets from an env file, its role, its scenario, a compose file or a chart. */
+/** No output has a secret that an app gets from an env file, its role, its client, its scenario, a compose file or a chart. */
 
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { it } from "vitest";
+import { expect, it } from "vitest";
 import { composeProject } from "../../../../hosts/containers/common/testing/compose-project.ts";
 import { project } from "../../../../hosts/live/testing/project.ts";
-import { expectNoLeaks, forms, secretsFor } from "../leaky-project.ts";
+import { expectNoLeaks, forms, secretsFor, watchForLeaks } from "../leaky-project.ts";
 
-const [simulated, live, page] = [project(), project(), project()];
+const [simulated, live, page, client, liveClient] = [project(), project(), project(), project(), project()];
 const [compose, chart] = [composeProject(), composeProject()];
 const workload = { "unique-ids": { operations: 2, within: "300ms" } };
 
@@ -64,6 +64,41 @@ it("a real process", async () => {
     appWith(`cwd: ".", ports: { http: 3000 }, command: ["node", "server.js", "--admin-token", ${token}], ${env}`),
   );
   await expectNoLeaks(live, secrets, {}, " --live");
+});
+
+it.each([
+  ["simulated", client, ""],
+  ["real", liveClient, " --live"],
+])("a %s server with a key of its own, and a client with a Basic login and a key from a module", async (_, own, flags) => {
+  const { PARTNER_TOKEN, PASSWORD, ownKey } = secretsFor(10, ["PARTNER_TOKEN", "PASSWORD", "ownKey"], true);
+  own.write("keys.js", `export const partnerToken = "${PARTNER_TOKEN}";`);
+  own.write(
+    "server.js",
+    'import { createServer } from "node:http";',
+    forms,
+    `createServer(({ headers }, response) => {
+      const secrets = [headers["x-partner"], atob(headers.authorization?.slice(6) ?? "").slice(6)];
+      console.log({ stripeKey: "${ownKey}" }, "sk_live_${ownKey}", headers, secrets.map(forms));
+      response.end(secrets.join(" "));
+    }).listen(Number(process.env.PORT ?? 3000));`,
+  );
+  // Only the header shows the simulated client's login, since the file computes it.
+  const login = flags === "" ? `["admin", "${PASSWORD}"].join(":")` : `"admin:${PASSWORD}"`;
+  const port = flags === "" ? "" : ', ports: { http: 3000 }, env: (node) => ({ PORT: String(node.port("http")) })';
+  own.write(
+    "s.app.js",
+    'import { defineApp } from "seedquake/app";',
+    'import { partnerToken } from "./keys.js";',
+    `const headers = { "x-partner": partnerToken, authorization: "Basic " + btoa(${login}) };
+    export default defineApp({
+      roles: { api: { entry: "./server.js"${port} } },
+      operate: async (_, { signal }) => (await fetch("http://api:3000/", { signal, headers })).text(),
+    });`,
+  );
+  own.write("s.yaml", JSON.stringify({ app: "./s.app.js", workload, runs: 1 }));
+  const seedquake = watchForLeaks(own, { PARTNER_TOKEN, PASSWORD, ownKey });
+  const output = await seedquake(`run s.yaml --workers 1 --shrink none --save --log-level debug${flags}`, 1);
+  for (const shown of ["$PARTNER_TOKEN", "$PASSWORD", "stripeKey: '***'"]) expect(output).toContain(shown);
 });
 
 it("a page with a WebSocket and storage", async () => {

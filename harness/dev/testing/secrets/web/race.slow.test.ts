@@ -9,7 +9,8 @@ import { forms, secretsFor, watchForLeaks } from "../leaky-project.ts";
 const [suite, draft] = [project(), project()];
 
 it("tests that send and store their secrets", async () => {
-  const secrets = secretsFor(8, ["PARTNER_API_KEY", "TENANT", "ADMIN_TOKEN"], true);
+  const secrets = secretsFor(8, ["PARTNER_API_KEY", "TENANT", "ADMIN_TOKEN", "STRIPE_SK"], true);
+  const STRIPE_SK = `sk_live_${secrets.STRIPE_SK}`;
   const packages = join(import.meta.dirname, "../../../../../node_modules");
   const names =
     "pg pg-connection-string pg-int8 pg-pool pg-protocol pg-types pgpass postgres-array postgres-bytea postgres-date postgres-interval split2 xtend";
@@ -22,7 +23,7 @@ it("tests that send and store their secrets", async () => {
     `process.loadEnvFile();
     const { test, before, after } = require("node:test");
     const pool = new (require("pg").Pool)({ connectionString: process.env.DATABASE_URL });
-    const secrets = [process.env.PARTNER_API_KEY, process.env.TENANT, process.env.ADMIN_TOKEN];
+    const secrets = [process.env.PARTNER_API_KEY, process.env.TENANT, process.env.ADMIN_TOKEN, process.env.STRIPE_SK];
     const server = require("node:http").createServer(async (_, response) => {
       const [{ calls }] = (await pool.query("select calls from accounts where keys = $1", [secrets.join(" ")])).rows;
       await pool.query("update accounts set calls = $1, raw = $3 where keys = $2", [calls + 1, secrets.join(" "), Buffer.from(secrets[0])]);
@@ -41,16 +42,16 @@ it("tests that send and store their secrets", async () => {
     });`,
   );
   const { PARTNER_API_KEY, ADMIN_TOKEN } = secrets;
-  const seedquake = watchForLeaks(suite, secrets, { PARTNER_API_KEY });
+  const seedquake = watchForLeaks(suite, secrets, { STRIPE_SK, PARTNER_API_KEY });
   const flags = `--env ADMIN_TOKEN=${ADMIN_TOKEN} --save --baseline known.json --update-baseline`;
   const output = await seedquake(`race ${flags} -- node --test app.test.cjs`, 0);
-  for (const shown of ["$PARTNER_API_KEY", "$TENANT", "$ADMIN_TOKEN", "lost update in accounts.calls"])
+  for (const shown of ["$PARTNER_API_KEY", "$TENANT", "$ADMIN_TOKEN", "$STRIPE_SK", "lost update in accounts.calls"])
     expect(output).toContain(shown);
 
   const replay = "replay scenarios/regressions/POST-calls.race.json";
-  const other = watchForLeaks(suite, secrets, { PARTNER_API_KEY, ADMIN_TOKEN: "the-real-token" });
+  const other = watchForLeaks(suite, secrets, { STRIPE_SK, PARTNER_API_KEY, ADMIN_TOKEN: "the-real-token" });
   expect(await other(replay, 2)).toContain("set SEEDQUAKE_ADMIN_TOKEN in the environment");
-  await watchForLeaks(suite, secrets, { PARTNER_API_KEY, SEEDQUAKE_ADMIN_TOKEN: ADMIN_TOKEN })(replay, 1);
+  await watchForLeaks(suite, secrets, { STRIPE_SK, PARTNER_API_KEY, SEEDQUAKE_ADMIN_TOKEN: ADMIN_TOKEN })(replay, 1);
 });
 
 it("a command that init copies into an app file", async () => {
