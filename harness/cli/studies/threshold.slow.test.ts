@@ -56,7 +56,9 @@ describe("seedquake threshold", () => {
   it("replaces its failing scenario unless that was edited", async () => {
     const args = ["threshold", nap, "--case", "bare", "--over", "nap", "--precision", "2s", "--workers", "1"];
     const report = join(folder, "reports", "threshold-nap.bare-nap.for");
-    await seedquake(...args);
+    // Consent holds for this user's console, and for no file.
+    expect((await seedquake(...args, "--no-isolation")).out).toMatch(/^replay .* --no-isolation$/m);
+    expect(readFileSync(join(report, "threshold.txt"), "utf8")).not.toContain("--no-isolation");
     expect(existsSync(`${report}.2`)).toBe(false);
     writeFileSync(join(report, "fails.yaml"), "# mine\n");
     await seedquake(...args);

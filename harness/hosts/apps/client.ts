@@ -8,7 +8,7 @@ import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-clie
 import { causes, explain } from "../common/client-errors.ts";
 import type { App, Asked, Operation, RunInfo } from "../common/define.ts";
 import { AppClient } from "../common/operate.ts";
-import { learnFromHttp } from "../common/run-secrets.ts";
+import { learnFromHttp, learnLogins } from "../common/run-secrets.ts";
 import { activity, remark } from "../machine/activity.ts";
 import { Machine } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
@@ -64,6 +64,7 @@ export class ClientMachine extends Machine<NodeProcess> {
       onTransmit: (to, segment) => {
         this.contacts.onTransmit(to, segment, this.readyCalls > 0);
         this.lastResponse?.onSent(segment);
+        if ("bytes" in segment) learnLogins(segment.bytes);
       },
     });
     this.client = ctx;

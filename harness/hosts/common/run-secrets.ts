@@ -52,7 +52,12 @@ export function withSecretsLearned<Settings>(settings: Settings): Settings {
 /** Learns the cookies, tokens and Basic credentials in a request or a response. */
 export function learnFromHttp(message: string): void {
   ofRun.issued.learn(message);
-  for (const secret of basicCredentialsIn(message)) {
+  learnLogins(message);
+}
+
+/** Learns the Basic credentials in what a client sends. An app file may compute them, so that only their header shows them. */
+export function learnLogins(sent: string): void {
+  for (const secret of basicCredentialsIn(sent)) {
     learnForRun(secret);
     if (learnedSecrets.length < maxLogins) positionOf(secret);
   }

@@ -71,7 +71,7 @@ it.each([
   ["real", liveClient, " --live"],
 ])("a %s server with a key of its own, and a client with a Basic login and a key from a module", async (_, own, flags) => {
   const { PARTNER_TOKEN, PASSWORD, ownKey } = secretsFor(10, ["PARTNER_TOKEN", "PASSWORD", "ownKey"], true);
-  own.write("keys.js", `export const partnerToken = "${PARTNER_TOKEN}";`);
+  own.write("keys.js", `export const partnerToken = "${PARTNER_TOKEN}", admin = ["admin", "${PASSWORD}"];`);
   own.write(
     "server.js",
     'import { createServer } from "node:http";',
@@ -83,15 +83,16 @@ it.each([
     }).listen(Number(process.env.PORT ?? 3000));`,
   );
   // Only the header shows the simulated client's login, since the file computes it.
-  const login = flags === "" ? `["admin", "${PASSWORD}"].join(":")` : `"admin:${PASSWORD}"`;
-  const port = flags === "" ? "" : ', ports: { http: 3000 }, env: (node) => ({ PORT: String(node.port("http")) })';
+  const login = flags === "" ? 'admin.join(":")' : `"admin:${PASSWORD}"`;
+  const start =
+    'cwd: ".", ports: { http: 3000 }, command: ["node", "server.js"], env: (node) => ({ PORT: String(node.port("http")) })';
   own.write(
     "s.app.js",
     'import { defineApp } from "seedquake/app";',
-    'import { partnerToken } from "./keys.js";',
+    'import { admin, partnerToken } from "./keys.js";',
     `const headers = { "x-partner": partnerToken, authorization: "Basic " + btoa(${login}) };
     export default defineApp({
-      roles: { api: { entry: "./server.js"${port} } },
+      roles: { api: { ${flags === "" ? 'entry: "./server.js"' : start} } },
       operate: async (_, { signal }) => (await fetch("http://api:3000/", { signal, headers })).text(),
     });`,
   );
