@@ -47,8 +47,6 @@ export interface PoolOptions {
   readonly onTableProgress?: ((scenario: Scenario, progress: TableProgress) => void) | undefined;
   /** Called when a search has seen a violation and has yet to confirm it; once, however many workers see it. */
   readonly onSuspicion?: ((scenario: Scenario, suspicion: Suspicion) => void) | undefined;
-  /** The caller reports the observations of its campaigns, so the workers print no warnings. */
-  readonly reportsWarnings?: boolean | undefined;
   /** No later pool will load the same files, so the workers end with this one. */
   readonly endsWorkers?: boolean | undefined;
   /** See `Reruns.showProgress`. */
@@ -236,7 +234,7 @@ export class Pool implements Executor {
 
   /** What the workers have loaded. */
   private describeLoaded(): string {
-    return `${this.options.registry} ${this.options.reportsWarnings} ${this.options.own?.url} ${this.options.own?.consent}`;
+    return `${this.options.registry} ${this.options.own?.url} ${this.options.own?.consent}`;
   }
 
   private idleWorker(): WorkerSlot | undefined {
@@ -290,8 +288,8 @@ export class Pool implements Executor {
     if (idle !== undefined) return idle;
     const thread = takeThread();
     const { worker } = thread;
-    const { registry, own, reportsWarnings } = this.options;
-    worker.postMessage({ registry, own, reportsWarnings, shared: threadData } satisfies WorkerSetting);
+    const { registry, own } = this.options;
+    worker.postMessage({ registry, own, shared: threadData } satisfies WorkerSetting);
     const slot: WorkerSlot = {
       ...thread,
       pool: this,

@@ -29,8 +29,8 @@ export interface TaskObserver extends Watch {
   readonly watcher?: RunWatcher;
   /** Asked at each event of a batch. True gives up the current run, and the batch ends with the runs before it. */
   readonly abandoned?: () => boolean;
-  /** What all runs of the task have noticed about the simulation, including dry runs and those of a search. */
-  readonly notices?: ReadonlyMap<string, Observation>;
+  /** Gets what all runs of the task notice about the simulation, including dry runs and those of a search, by `observationKey`. */
+  readonly notices?: Map<string, Observation>;
   /** The time in ms since 1970. It must work inside a handler too. Without it, `untilMs` of a task never comes. */
   readonly nowMs?: () => number;
 }

@@ -1,5 +1,6 @@
 /** Does one task, synchronously, in the calling thread. A batch of seeds goes on to seed-loop.ts. */
 
+import { collectNotices } from "../../observations/notices.ts";
 import { type Observation, observationKey } from "../../observations/observation.ts";
 import { analyse, type FailureAnalysis } from "../../run/failure/analysis.ts";
 import { failure, tracedForReport } from "../../run/failure/failure.ts";
@@ -53,11 +54,14 @@ export class TaskRunner {
   do<T extends Task>(task: T, outside: TaskObserver = {}): ResultOf<T> {
     // This fixes the locale for the user's workloads and checks too. Outside a worker, it also saves each run from setting the guards.
     const release = setGuards();
+    const { notices = new Map<string, Observation>() } = outside;
+    const stopCollecting = collectNotices(notices);
     try {
       const watcher = { ...outside.watcher, ...this.firstRuns.watcher, shared: "shared" in task ? task.shared : undefined };
       const work = (masking: TaskObserver): ResultOf<Task> => watchingRuns(watcher, () => this.resultOf(task, masking));
-      return withMaskedResults(task, this.catalogue, outside, work) as ResultOf<T>;
+      return withMaskedResults(task, this.catalogue, { ...outside, notices }, work) as ResultOf<T>;
     } finally {
+      stopCollecting();
       release();
     }
   }

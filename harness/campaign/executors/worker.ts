@@ -6,7 +6,7 @@ import type { TableProgress } from "../../check/servers/disruptions.ts";
 import { threadData } from "../../hosts/common/thread-data.ts";
 import { shareTapeMemory } from "../../hosts/executables/tape/limits.ts";
 import { printing } from "../../hosts/machine/printing.ts";
-import { maxObservations, type Observation, observationKey } from "../../observations/observation.ts";
+import type { Observation } from "../../observations/observation.ts";
 import { describeForeignError } from "../../project/foreign-code.ts";
 import { catalogueFrom } from "../../project/load.ts";
 import { writeStacks } from "../../project/written-stacks.ts";
@@ -29,8 +29,6 @@ export interface WorkerSetting {
   readonly own: OwnFiles | undefined;
   /** The `threadData` of the main thread. */
   readonly shared: ReadonlyMap<string, unknown>;
-  /** See `PoolOptions`. */
-  readonly reportsWarnings: boolean | undefined;
 }
 
 /** Each further message to a worker. */
@@ -80,16 +78,11 @@ printing.onStage = (text) => firstRun.onStage(text);
 printing.onWait = (text, summary) => keepWait(heart, text, summary);
 printing.onProgress = () => void beats[beatAt.pulse]!++;
 
-/** What the runs of this job have noticed and not printed, by `observationKey`. */
+/** What the runs of this job have noticed, by `observationKey`. */
 const notices = new Map<string, Observation>();
 
-function keepNotice(observation: Observation): void {
-  if (notices.size < maxObservations) notices.set(observationKey(observation), observation);
-}
-
-async function load({ registry, own, reportsWarnings, shared }: WorkerSetting): Promise<ThisThread> {
+async function load({ registry, own, shared }: WorkerSetting): Promise<ThisThread> {
   for (const [key, value] of shared) threadData.set(key, value);
-  if (reportsWarnings === true) printing.onNotice = keepNotice;
   // Node.js would colour the message of a failed assertion, which enters digests and signatures. A worker has its own copy of the variables.
   delete process.env["FORCE_COLOR"];
   // The host of apps keeps the real clock and timers, so it comes before the traps.

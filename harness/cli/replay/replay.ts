@@ -219,7 +219,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const isOld = isFromOtherEdition(scenario);
   const makeRun = (executor: Executor): Promise<SearchedReplay> =>
     runOrReproduce(executor, scenario, seed, catalogue, { explains, recorded: earlier });
-  return withExecutor({ ...workers, reportsWarnings: true }, async (executor) => {
+  return withExecutor(workers, async (executor) => {
     const replayed = await makeRun(executor);
     const { bare, traced, scenario, seed, changed, isNew, isUnsearched } = replayed;
     const { logLevel } = flags;

@@ -50,7 +50,7 @@ export class ScenarioRunner {
   private async runGroup(group: PreparedBuildGroup, earlier: readonly Campaign[]): Promise<Suite | StaleJournal> {
     const { flags, groups, gate, status, queue, interrupts, isStopped } = this.command;
     const { scenarios, catalogue } = group;
-    const executor: Executor = queue ?? openExecutor({ ...executorOptionsOf(this.command, group), reportsWarnings: true });
+    const executor: Executor = queue ?? openExecutor(executorOptionsOf(this.command, group));
     const total = groups.expected.length;
     let finished = 0;
     const longRuns = () => executor.longRuns?.() ?? [];

@@ -243,11 +243,17 @@ function toJsonValue(value: unknown): unknown {
   if (value instanceof Set) return toJsonValue([...value]);
   if (value instanceof Map) return toJsonValue(Object.fromEntries(value));
   if (value instanceof Response)
-    notice("operate returned a Response, which no model understands; return what is in its body, as in `await response.json()`");
+    notice(
+      "possible-cause",
+      "operate returned a Response, which no model understands; return what is in its body, as in `await response.json()`",
+    );
   // The checker of alerts must see that the client suffered.
   if (value instanceof Response && value.status >= 500) return { status: value.status };
   if (Number.isNaN(value))
-    notice("operate returned NaN, so the app's response was not a number; throw an error when its status is not 2xx");
+    notice(
+      "possible-cause",
+      "operate returned NaN, so the app's response was not a number; throw an error when its status is not 2xx",
+    );
   return typeof value === "object" || typeof value === "function"
     ? (JSON.parse(JSON.stringify(value) ?? "null") as unknown)
     : value;

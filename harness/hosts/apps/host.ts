@@ -1,6 +1,5 @@
 /** Turns a bundled app into a `System`, the form in which scenarios, runs, shrinking and reports use it. */
 
-import { fileURLToPath } from "node:url";
 import { likelyLeaderName } from "../../sim/servers/likely-leader.ts";
 import { canDrain } from "../../sim/tasks/drain.ts";
 import { programsIn, type System, type World } from "../../worlds/world.ts";
@@ -9,7 +8,7 @@ import { learnedSecrets } from "../common/run-secrets.ts";
 import { likelyLeaderOfServers } from "../machine/network/likely-leader.ts";
 import { starts } from "../machine/restart-invariant.ts";
 import { scanProject } from "../nodejs/coverage/scan.ts";
-import { dropNotices, printNotices } from "../nodejs/diagnostics/notices.ts";
+import { dropNotices, reportNotices } from "../nodejs/diagnostics/notices.ts";
 import { learnUsualHeaders } from "../nodejs/fetch/plain-request.ts";
 import { leadGlobals } from "../nodejs/globals.ts";
 import { AppRun } from "./app-run.ts";
@@ -129,6 +128,6 @@ function enterRun(app: BundledApp): () => void {
   const restoreGlobals = leadGlobals({ warns: hasNodeRole, hasUserCode });
   return () => {
     restoreGlobals();
-    printNotices(fileURLToPath(new URL(".", app.folder)), app.machineOptions.mask);
+    reportNotices(app.machineOptions.mask);
   };
 }

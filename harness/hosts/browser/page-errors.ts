@@ -43,7 +43,7 @@ export function handleErrors(load: PageLoad, window: EventTarget, missing: Missi
     }
     const line = lineOfError(error);
     load.state("uncaught-error", () => ({ text: `has an uncaught error: ${message}`, line }), { message });
-    notice(`a page has an uncaught error, which ends no tab: ${withoutValues(message)}`, line);
+    notice("warning", `a page has an uncaught error, which ends no tab: ${withoutValues(message)}`, line);
     return true;
   };
 }

@@ -1,7 +1,5 @@
 /** Hooks through which a hosted process reports to its worker thread during a handler. */
 
-import type { Observation } from "../../observations/observation.ts";
-
 export const printing = {
   /** Called as soon as a line is printed, because a handler that never returns leaves no trace of its lines. */
   onLine(_line: string, _node = ""): void {},
@@ -11,6 +9,4 @@ export const printing = {
   onWait(_text: string, _summary?: string): void {},
   /** Tells the watchdog that the handler is not stuck. Only for a process whose work in one handler has limits of its own. */
   onProgress(): void {},
-  /** If set, it gets what each run has noticed about the simulation, which is then not printed. */
-  onNotice: undefined as ((observation: Observation) => void) | undefined,
 };

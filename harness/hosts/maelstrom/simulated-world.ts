@@ -23,7 +23,7 @@ import { watchActs } from "../nodejs/acts.ts";
 import { withAttributions } from "../nodejs/diagnostics/attribution.ts";
 import { withHostLimit } from "../nodejs/diagnostics/limits.ts";
 import { warnOfMissed } from "../nodejs/diagnostics/missed.ts";
-import { dropNotices, printNotices } from "../nodejs/diagnostics/notices.ts";
+import { dropNotices, reportNotices } from "../nodejs/diagnostics/notices.ts";
 import { leadGlobals } from "../nodejs/globals.ts";
 import type { NodeMachineOptions } from "../nodejs/node-process.ts";
 import { loadProgram } from "../nodejs/program.ts";
@@ -180,7 +180,7 @@ export function javaScriptWorld(
       const release = leadGlobals();
       return () => {
         release();
-        printNotices(fileURLToPath(new URL(".", folder)));
+        reportNotices();
       };
     },
     createNode(ctx, version, shared) {

@@ -67,5 +67,5 @@ function reportState(holder: string, key: string | symbol, value: unknown): void
   if (!assignments.has(sentence)) assignments.set(sentence, lineOfAssignment(key));
   const line = assignments.get(sentence);
   // What a package keeps there is a polyfill or its own bookkeeping, and the user could not move it anyway.
-  if (line?.isPackage !== true) notice(sentence, line?.text);
+  if (line?.isPackage !== true) notice("possible-cause", sentence, line?.text);
 }

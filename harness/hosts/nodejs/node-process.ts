@@ -264,6 +264,7 @@ export class NodeProcess implements Process, Host {
     app.origin = sourceLine;
     if (code !== 0 && this.mayDependOnNodeEnv(error))
       notice(
+        "possible-cause",
         `${this.id} failed to start with NODE_ENV=production, which is preset; if that is the cause, set it in the role's \`env\`, or unset it there with NODE_ENV: undefined`,
         sourceLine,
       );

@@ -98,9 +98,9 @@ export function startExecutable(host: ProcessHost, options: ExecutableOptions, c
       strace?.(thread, call, result);
       options.onCall?.(thread, call, result);
     },
-    onWarning: (text) => notice(`in the role ${host.ctx.role}, ${text}`),
+    onWarning: (text) => notice("warning", `in the role ${host.ctx.role}, ${text}`),
     onChildCrash: (path, { message }) =>
-      notice(`${basename(path)}, a child process in the role ${host.ctx.role}, has died of ${message}`),
+      notice("warning", `${basename(path)}, a child process in the role ${host.ctx.role}, has died of ${message}`),
   });
   return register(host.id, process, container);
 }

@@ -45,7 +45,11 @@ export function launchGo(host: ProcessHost, launch: GoLaunch): GoProcess {
   }));
   host.files.home = launch.directory;
   const onRecovered = ({ message, sourceLine = program.importPath }: Crash): void =>
-    noticeLater(`panic at ${sourceLine}`, () => `${sourceLine}: net/http has recovered from ${shortened(message, 300)}`);
+    noticeLater(
+      "warning",
+      `panic at ${sourceLine}`,
+      () => `${sourceLine}: net/http has recovered from ${shortened(message, 300)}`,
+    );
   const beforeMain = onDebuggedStart?.bind(undefined, host.id);
   const file = fileURLToPath(new URL(program.file, launch.folder));
   const options = {

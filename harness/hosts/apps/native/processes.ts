@@ -41,6 +41,10 @@ export function missingOptionsOf(node: NodeId, program: string): MissingOptions 
   return {
     survived: survived.get(node),
     onUnsupported: (what) =>
-      noticeItem(`${program} has used ${what}, which the simulated machine does not have, and got an error`, what),
+      noticeItem(
+        "absent-feature",
+        `${program} has used ${what}, which the simulated machine does not have, and got an error`,
+        what,
+      ),
   };
 }

@@ -45,7 +45,7 @@ export function watchCertificates(
   const report = (certificate: string, fromMs: number): void => {
     const sentence = (): string =>
       `${certificate} is not valid until ${dayOf(fromMs)}, and the simulated date is ${dayOf(startMs)}; write "date: ${dayOf(fromMs + dayMs)}" in the scenario`;
-    noticeLater(`${certificate} ${startMs}`, sentence);
+    noticeLater("possible-cause", `${certificate} ${startMs}`, sentence);
     recordLimit(certificate, { sentence, matters: nothingSucceeded });
   };
   let hasReadOne = false;

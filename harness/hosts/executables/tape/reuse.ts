@@ -1,7 +1,7 @@
 /** Decides which stubs use this thread's tape. */
 
+import { passOnNotice } from "../../../observations/notices.ts";
 import { isNested } from "../../machine/activity.ts";
-import { printing } from "../../machine/printing.ts";
 import { Group } from "../stub/group.ts";
 import { RealGroup } from "../stub/real-group.ts";
 import { releaseProcessor } from "../stub/zygote.ts";
@@ -36,8 +36,8 @@ export function reusingProcesses<T>(app: object, records: "boot" | "run" | undef
     releaseProcessor();
   }
   failures.set(app, failed + 1);
-  printing.onNotice?.({
-    code: "warning",
+  passOnNotice({
+    code: "possible-cause",
     text: `a process could not be reused, so its run was made again with new ones: ${run.failure}`,
   });
   tape.clear();

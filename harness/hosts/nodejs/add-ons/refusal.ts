@@ -31,7 +31,7 @@ export function refuseAddOn(file?: string): never {
   const standIn = `./fake-${key.replace(/^.*\/|\.node$/g, "")}.ts`;
   const sentence = `${what}, which cannot run in a simulated process; write a stand-in, and add replace: { ${JSON.stringify(key)}: "${standIn}" } to the role`;
   if (!accelerators.test(key)) {
-    notice(sentence);
+    notice("absent-feature", sentence);
     if (name !== undefined) observe(() => ({ kind: "add-on", name }));
     const proc = currentProcess();
     if (proc !== undefined) refused.set(proc, sentence);
@@ -43,7 +43,7 @@ export function refuseAddOn(file?: string): never {
 export function refuseReplacedAddOn(): never {
   const sentence =
     "a package with a native add-on was used; write a stand-in for it, and name that under `replace` in the app file";
-  notice(sentence);
+  notice("absent-feature", sentence);
   const proc = currentProcess();
   if (proc !== undefined) refused.set(proc, sentence);
   throw new RefusedError(sentence);

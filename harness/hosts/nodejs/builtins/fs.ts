@@ -71,6 +71,7 @@ export function makeFs(proc: AppProcess): { module(): Module; readonly promises:
   // Many packages watch their templates or translations in development, and only the process itself could change those.
   const watch = (): object => {
     notice(
+      "absent-feature",
       "fs.watch reports no changes in a simulated process; this matters only if the app waits for changes that it makes itself",
     );
     const watcher = Object.assign(new EventEmitter(), { close() {}, ref: () => watcher, unref: () => watcher });

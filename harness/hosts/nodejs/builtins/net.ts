@@ -197,6 +197,7 @@ export class Socket extends Duplex {
       const isReleased = this[owner].host.isReleased?.(name) === true;
       if (!isReleased && this[owner].host.resolve(name) === undefined)
         notice(
+          "possible-cause",
           `there is no host "${name}" in the simulated network; use the name of a node, or add a role such as ${roleFor(name, port)}`,
         );
       this[owner].soon(() => {
@@ -210,6 +211,7 @@ export class Socket extends Duplex {
     const peer = destination.node;
     if (peer === this[owner].host.id && isOfService(port) && !this[owner].host.tcp.listens(port) && isLoopback(name))
       notice(
+        "possible-cause",
         `nothing listens at ${name}:${port}, because each role runs on its own machine; use the name of a node, or add a role such as ${roleFor(name, port)}`,
       );
     const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : destination.address;

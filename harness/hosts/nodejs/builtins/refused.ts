@@ -28,7 +28,7 @@ export class RefusedError extends Error {
 
 /** Records that the program has used something that the simulation lacks. It also warns, as the run may go on. */
 export function noteRefusal(proc: AppProcess | undefined, sentence: string, options: RefusalOptions = {}): void {
-  notice(sentence);
+  notice("absent-feature", sentence);
   if (proc !== undefined) recordRefusal(proc, sentence, options);
 }
 

@@ -5,7 +5,7 @@ import { lastInvented, otherCauseCount } from "./invented.ts";
 import { lastNotice, notice } from "./notices.ts";
 
 export const requestDiagnostics: Diagnostics = {
-  warn: notice,
+  warn: (problem) => notice("possible-cause", problem),
   watchRequest() {
     const [noticeBefore, inventedBefore, causesBefore] = [lastNotice(), lastInvented(), otherCauseCount()];
     return ({ status, hasThrown }) => {

@@ -38,7 +38,7 @@ export function warnOfMissed(role: string | undefined, root: string, from: strin
       const field = isEnvFile(name) ? `envFile: ${JSON.stringify(entry)}` : `files: [${JSON.stringify(entry)}]`;
       return `${name} is in the project, but not on the simulated disk; if the program needs it, add ${field} to the role ${role}`;
     };
-    noticeLater(`${from} ${role} ${kind} ${name}`, sentence);
+    noticeLater("absent-feature", `${from} ${role} ${kind} ${name}`, sentence);
     recordMissingFile(name, sentence);
   };
 }

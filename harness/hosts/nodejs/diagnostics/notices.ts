@@ -1,106 +1,90 @@
 /**
- * Warnings about errors that only the simulation causes, such as a refused call or a project file missing from the
- * disk. The program may catch such an error and hide the cause from the user. A warning does not affect the programs.
+ * Observations of what only the simulation causes, such as a refused call or a project file that is missing from the disk. A notice differs
+ * from a plain `recordObservation` in two ways: it gets the source line that is running, and it reaches the result of the campaign even if
+ * it is made in a dry run or a search. It does not affect the programs.
  */
 
-import { createHash } from "node:crypto";
-import { writeFileSync, writeSync } from "node:fs";
-import { join } from "node:path";
 import type { ObservationCode } from "../../../observations/codes/index.ts";
-import { foldObservations } from "../../../observations/observation.ts";
+import { passOnNotice } from "../../../observations/notices.ts";
+import { maxObservations, type Observation, type ObservedDetails } from "../../../observations/observation.ts";
 import { recordObservation } from "../../machine/observed.ts";
-import { printing } from "../../machine/printing.ts";
 import { currentProcess } from "../app-process.ts";
 import { lineNow } from "../places.ts";
-import { isObserving, observe } from "./observations.ts";
+import { observe } from "./observations.ts";
 
-/** A program that makes up names must not fill the memory or the terminal. */
-const maxRemembered = 1_000;
-const maxPrinted = 10;
+/** For each code. A program that makes up names must not fill the memory. */
+const maxRemembered = 5 * maxObservations;
 
 interface Notice {
   readonly line: string | undefined;
   readonly sentence: () => string | undefined;
-  readonly code: ObservationCode;
+  readonly details: ObservedDetails;
   times: number;
-  /** See `Observation`. */
-  item?: string;
 }
 
-/** Those of the current run, by key. */
-let waiting = new Map<string, Notice>();
-/** The keys that have turned out to need no warning, so that later runs need not inspect the real machine again. */
-const harmless = new Set<string>();
-const printed = new Set<string>();
+/** Those of the current run, by code and key. */
+let waiting = new Map<ObservationCode, Map<string, Notice>>();
 let last: { readonly sentence: string } | undefined;
 
-/** Another object after each call of `notice`, also if its warning has been printed before. */
+/** Another object after each call of `notice`, also if its sentence is not new. */
 export const lastNotice = (): typeof last => last;
 
-/** Warns, with the line that is running. */
-export function notice(sentence: string, line?: string, code: ObservationCode = "warning"): void {
+const runningLine = (): string | undefined => lineNow() ?? currentProcess()?.origin;
+
+/** `line` begins the text, and is the place unless `details` has one. Default: the line that is running. */
+export function notice(code: ObservationCode, sentence: string, line = runningLine(), details: ObservedDetails = {}): void {
   last = { sentence };
-  // A higher limit than in `noticeLater`, so that many missing files cannot crowd out these warnings.
-  if (waiting.size < 2 * maxRemembered) keep(sentence, () => sentence, line, code);
+  // Each line is a notice of its own, so that to allow one does not hide another.
+  keep(code, `${line} ${sentence}`, () => ({ line, sentence: () => sentence, details, times: 1 }));
 }
 
-/** Like `notice`. `item`: the part of the sentence in which it differs from similar ones, with which it shares a line. */
-export function noticeItem(sentence: string, item: string): void {
-  notice(sentence);
-  const kept = waiting.get(sentence);
-  if (kept !== undefined) kept.item = item;
+/** Like `notice`. `item`: the part of the sentence in which it differs from similar ones, with which it shares a line of the report. */
+export function noticeItem(code: ObservationCode, sentence: string, item: string): void {
+  notice(code, sentence, undefined, { item });
 }
 
-/**
- * Like `notice`, for warnings that must inspect the real machine. `sentence` is called after the run; undefined means
- * no warning.
- */
-export function noticeLater(key: string, sentence: () => string | undefined): void {
-  if (waiting.size < maxRemembered && !harmless.has(key)) keep(key, sentence);
+/** Like `notice`, for a sentence that must inspect the real machine. `sentence` is called after the run; undefined means no observation. */
+export function noticeLater(
+  code: ObservationCode,
+  key: string,
+  sentence: () => string | undefined,
+  details: ObservedDetails = {},
+): void {
+  keep(code, key, () => ({ line: runningLine(), sentence, details, times: 1 }));
 }
 
-function keep(key: string, sentence: () => string | undefined, line?: string, code: ObservationCode = "warning"): void {
-  const known = waiting.get(key);
+function keep(code: ObservationCode, key: string, create: () => Notice): void {
+  const ofCode = waiting.get(code) ?? new Map<string, Notice>();
+  waiting.set(code, ofCode);
+  const known = ofCode.get(key);
   if (known !== undefined) known.times++;
-  else waiting.set(key, { line: line ?? lineNow() ?? currentProcess()?.origin, sentence, code, times: 1 });
+  else if (ofCode.size < maxRemembered) ofCode.set(key, create());
 }
 
-/** Called before a run, to discard warnings raised outside of it. */
+/** Called before a run, to discard the notices made outside of it. */
 export function dropNotices(): void {
   waiting.clear();
 }
 
-/** Called at the end of a run. Its warnings become observations, and are printed unless the command reports them itself. */
-export function printNotices(folder: string, mask = (text: string) => text): void {
+/** Called at the end of a run. Its notices become observations. `mask` hides the secrets in a text. */
+export function reportNotices(mask = (text: string) => text): void {
   const due = waiting;
   waiting = new Map();
-  const unreported: { readonly text: string; readonly item?: string; readonly line: string | undefined }[] = [];
-  for (const [key, { line, sentence, code, times, item }] of due) {
-    const text = sentence();
-    if (text === undefined) {
-      if (harmless.size < maxRemembered) harmless.add(key);
-      continue;
+  for (const [code, ofCode] of due)
+    for (const { line, sentence, details, times } of ofCode.values()) {
+      const text = sentence();
+      if (text === undefined) continue;
+      observe(() => ({ kind: "warning", text: mask(text) }));
+      const { place = line, item, example } = details;
+      const observation: Observation = {
+        ...details,
+        code,
+        text: mask(line === undefined ? text : `${line}: ${text}`),
+        ...(place !== undefined && { place: mask(place) }),
+        ...(item !== undefined && { item: mask(item) }),
+        ...(example !== undefined && { example: mask(example) }),
+      };
+      recordObservation(code, observation.text, { ...observation, times });
+      passOnNotice(observation);
     }
-    const listed = item === undefined ? {} : { item };
-    const observation = { code, text: located(line, text), ...(line !== undefined && { place: line }), ...listed };
-    recordObservation(code, observation.text, { ...observation, times });
-    observe(() => ({ kind: "warning", text: mask(text) }));
-    if (printing.onNotice !== undefined) printing.onNotice({ ...observation, text: mask(observation.text) });
-    else if (!isObserving()) unreported.push({ text, line, ...listed });
-  }
-  for (const { text, all } of foldObservations(unreported)) printOnce(folder, text, mask(located(all[0]!.line, text)));
-}
-
-const located = (line: string | undefined, text: string): string => (line === undefined ? text : `${line}: ${text}`);
-
-/** All threads share `folder`, and the one that creates a warning's file there prints it. */
-function printOnce(folder: string, key: string, text: string): void {
-  if (printed.has(key) || printed.size >= maxPrinted) return;
-  printed.add(key);
-  try {
-    writeFileSync(join(folder, `${createHash("sha256").update(key).digest("hex")}.said`), "", { flag: "wx" });
-    writeSync(2, `warning: ${text}\n`);
-  } catch {
-    // Another thread was first, or stderr is closed.
-  }
 }

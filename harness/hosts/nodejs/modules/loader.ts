@@ -180,11 +180,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     findSourceMap() {},
     syncBuiltinESMExports() {},
     register: () =>
-      notice(
-        "module.register has no effect in a simulated process, so hooks for ES modules are not called",
-        undefined,
-        "module-hooks",
-      ),
+      notice("module-hooks", "module.register has no effect in a simulated process, so hooks for ES modules are not called"),
   });
   Object.defineProperty(construct, "name", { value: "Module" });
   function compile(this: Module, text: string, path: string): void {

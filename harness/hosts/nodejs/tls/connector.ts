@@ -50,7 +50,7 @@ export class Connector {
     try {
       this.extraAuthorities ??= path ? this.files().readFileSync(path, "latin1") : "";
     } catch (error) {
-      notice(`NODE_EXTRA_CA_CERTS of ${this.proc.host.id} is ignored: ${(error as Error).message}`);
+      notice("possible-cause", `NODE_EXTRA_CA_CERTS of ${this.proc.host.id} is ignored: ${(error as Error).message}`);
       this.extraAuthorities = "";
     }
     return this.extraAuthorities;

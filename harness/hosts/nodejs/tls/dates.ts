@@ -23,7 +23,7 @@ export function explainDate(whose: string, certificates: readonly X509Certificat
   const date = toMs - fromMs > 2 * dayMs ? dayOf(fromMs + dayMs) : timeOf((fromMs + toMs) / 2);
   const state = nowMs < fromMs ? `is not valid until ${dayOf(fromMs)}` : `expired on ${dayOf(toMs)}`;
   const text = `${whose} certificate ${state}, and the simulated date is ${dayOf(nowMs)}; write "date: ${date}" in the scenario`;
-  noticeLater(text, () => text);
+  noticeLater("possible-cause", text, () => text);
   recordLimit(text, { sentence: () => text, matters: nothingSucceeded });
   return text;
 }
