@@ -52,7 +52,11 @@ it("confirms a fix in the report folder, unless the plan was edited or is from a
   expect((await type(folder, "replay", file)).status).toBe(3);
   // The correct protocol now stands for fixed code under an unchanged plan.
   writeFileSync(join(report, checksumsName), checksumsOf(report));
+  writeFileSync(join(report, "story.txt"), "my notes");
   expect(await type(folder, "replay", file)).toMatchObject({ status: 0, out: expect.stringContaining("this plan now passes") });
+  writeFileSync(join(report, checksumsName), checksumsOf(report));
+  writeFileSync(join(report, "copy.yaml"), readFileSync(join(folder, file), "utf8").replace(/^seed: /m, "seed: 1"));
+  expect((await type(folder, "replay", "reports/stale-1/copy.yaml")).status).toBe(3);
   replaceIn(join(report, "failure.json"), /(?<="arch": ")\w+/, "riscv64");
   expect((await type(folder, "replay", file)).status).toBe(3);
 });

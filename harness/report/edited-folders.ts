@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { withLf } from "../text/line-ends.ts";
 import { orElse } from "../text/or-else.ts";
 import { raceFileName } from "./words/names.ts";
@@ -13,13 +13,26 @@ export const checksumsName = ".checksums";
 /** The files of a report that users work on. */
 const editable = ["counterexample.yaml", "fails.yaml", raceFileName, "story.txt"];
 
-/** A line for each editable file of the folder. Git may convert the line ends of a report that is committed. */
+/** Undefined if the file cannot be read. Git may convert the line ends of a report that is committed. */
+function checksumOf(file: string): string | undefined {
+  return orElse(
+    () =>
+      createHash("sha256")
+        .update(withLf(readFileSync(file, "latin1")), "latin1")
+        .digest("hex"),
+    undefined,
+  );
+}
+
+/** A line for each editable file of the folder. */
 function checksumLines(folder: string): string[] {
   return editable.flatMap((name) => {
-    const text = orElse(() => readFileSync(join(folder, name), "latin1"), undefined);
-    return text === undefined ? [] : `${createHash("sha256").update(withLf(text), "latin1").digest("hex")}  ${name}`;
+    const checksum = checksumOf(join(folder, name));
+    return checksum === undefined ? [] : `${checksum}  ${name}`;
   });
 }
+
+const recordedIn = (folder: string): string => orElse(() => readFileSync(join(folder, checksumsName), "utf8"), "");
 
 /** The text of the checksum file for a folder that has just been written. */
 export function checksumsOf(folder: string): string {
@@ -30,6 +43,12 @@ export function checksumsOf(folder: string): string {
 
 /** Whether replacing the folder could lose an edit. That is also the case without checksums, as in a folder of an earlier release. */
 export function mayBeEdited(folder: string): boolean {
-  const recorded = orElse(() => readFileSync(join(folder, checksumsName), "utf8"), "");
+  const recorded = recordedIn(folder);
   return checksumLines(folder).some((line) => !recorded.includes(line));
+}
+
+/** Whether this file of a report folder, under whatever name, has contents that were written with that folder. */
+export function isUnedited(file: string): boolean {
+  const checksum = checksumOf(file);
+  return checksum !== undefined && recordedIn(dirname(file)).includes(checksum);
 }

@@ -1,7 +1,7 @@
 /** Loads the scenario that found a counterexample of another edition, so that the search for its bug can try seeds of that scenario. */
 
 import { existsSync } from "node:fs";
-import { catalogueFor, readRecorded, readScenario } from "../../project/load.ts";
+import { catalogueFor, readScenario } from "../../project/load.ts";
 import { longestDurations } from "../../run/failure/regression.ts";
 import { isFromOtherEdition } from "../../scenario/stored/edition.ts";
 import { withSearch } from "../../scenario/suite.ts";
@@ -11,12 +11,14 @@ import type { LoadedScenario } from "../open-scenario.ts";
 import { complain } from "../terminal.ts";
 import { isUserError } from "../user-errors.ts";
 
-/** Returns the counterexample with its origin, and a catalogue for both. It is unchanged if no origin is known, or that tests another system now. */
-export async function withOrigin(loaded: LoadedScenario, outDir: string): Promise<LoadedScenario> {
+/**
+ * Returns the counterexample with its origin, and a catalogue for both. It is unchanged if no origin is known, or that tests another system now.
+ * `report`: the contents of the failure.json beside it.
+ */
+export async function withOrigin(loaded: LoadedScenario, report: unknown): Promise<LoadedScenario> {
   const { file, scenario: saved } = loaded;
   if (!isFromOtherEdition(saved)) return loaded;
   // Up to 0.13.0, only the failure.json beside a counterexample named its scenario.
-  const report: unknown = readRecorded(file, saved, saved.explicit!.seed, outDir)?.failure;
   const { file: originFile, case: originCase } = saved.foundIn ?? Object(Object(report).scenario);
   if (typeof originFile !== "string" || !existsSync(originFile)) return loaded;
   try {

@@ -1,6 +1,5 @@
 /** seedquake replay: repeats one run with its trace and checks it like `run`. */
 
-import { dirname } from "node:path";
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
@@ -9,7 +8,6 @@ import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { classOf } from "../../observations/allow.ts";
 import { type Classified, observationNotes } from "../../observations/notes.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
-import { mayBeEdited } from "../../report/edited-folders.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat, inFreeFolder } from "../../report/reported-run.ts";
 import { wordsOf } from "../../report/reporter.ts";
@@ -39,13 +37,12 @@ import {
   workloadOf,
 } from "../../scenario/index.ts";
 import { failureRecordSchema } from "../../scenario/saved-runs.ts";
-import { edition, isFromOtherEdition } from "../../scenario/stored/edition.ts";
+import { isFromOtherEdition } from "../../scenario/stored/edition.ts";
 import { isLate, parseMutation } from "../../sim/index.ts";
 import { type Add, registry } from "../command.ts";
 import { addIsolationFlag } from "../consent.ts";
-import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
+import { type LoadedScenario, loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
-import { platformHint } from "../platform.ts";
 import { findRaceFile } from "../race/race-file.ts";
 import { withReportsFolder } from "../reports-folder.ts";
 import { saveRegression } from "../run/save.ts";
@@ -56,6 +53,7 @@ import { type InspectFlags, inspectingFlagOf, inspectOptions, needsLinuxServers 
 import { loadLive, replayLive, usualTries } from "./live.ts";
 import { withOrigin } from "./origin.ts";
 import { disruptionLines, exceedsLimit, verdictLine, violationLines } from "./output.ts";
+import { compareDigests } from "./recorded-digest.ts";
 import { runAgain, runOrReproduce, type SearchedReplay } from "./replayed-run.ts";
 import { replayUntil } from "./until.ts";
 
@@ -143,12 +141,17 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
   return { ...scenario, mutation };
 }
 
-/** Whether the plan of a counterexample passes, and only a change of the user's code can explain that. */
-function isFixed({ scenario, bare, changed }: SearchedReplay, earlier: RecordedDigest | undefined): boolean {
-  if (earlier === undefined || earlier.digest === bare.digest || bare.verdict !== "valid") return false;
-  const hasSameInputs = changed === undefined && (bare.inputs === undefined || scenario.inputs !== undefined);
-  const isAsSaved = scenario.edition === edition && !mayBeEdited(dirname(earlier.where));
-  return isAsSaved && hasSameInputs && platformHint(earlier.failure) === "";
+/** The seed of the run: that of an explicit scenario, or else that of --seed. */
+function seedOf({ file, scenario }: LoadedScenario, flags: ReplayFlags): number {
+  const seed = scenario.explicit?.seed ?? flags.seed;
+  if (seed === undefined)
+    throw new UsageError(
+      `${file}: expected --seed <n>, which chooses the run, found none; add for example --seed 1`,
+      "seed-needed",
+    );
+  if (flags.seed !== undefined && flags.seed !== seed)
+    throw new UsageError(`${file}: the file contains its own seed ${seed}; remove --seed ${flags.seed}`, "seed-needed");
+  return seed;
 }
 
 /** Saves the violation of a replayed run as the regression `name`. */
@@ -179,23 +182,14 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   if (raceFile !== undefined) return (await import("../race/replay-race.ts")).replayRace(raceFile, flags);
   const inspectsRun = flags.until !== undefined || inspects !== undefined;
   const loaded = flags.live === true ? await loadLive(what, flags.case) : await loadNamed(what, flags.case, false, inspectsRun);
-  const {
-    file,
-    catalogue,
-    scenario: written,
-  } = inspectsRun || flags.live === true ? loaded : await withOrigin(loaded, flags.out);
+  const { file } = loaded;
+  const seed = seedOf(loaded, flags);
+  const recorded = readRecorded(file, loaded.scenario, seed, flags.out);
+  const { catalogue, scenario: written } =
+    inspectsRun || flags.live === true ? loaded : await withOrigin(loaded, recorded?.failure);
   const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
   // A missing secret is reported here, as a worker would report it as an internal error.
   withSecrets(scenario, catalogue);
-  const seed = scenario.explicit?.seed ?? flags.seed;
-  if (seed === undefined)
-    throw new UsageError(
-      `${file}: expected --seed <n>, which chooses the run, found none; add for example --seed 1`,
-      "seed-needed",
-    );
-  if (scenario.explicit !== undefined && flags.seed !== undefined && flags.seed !== seed) {
-    throw new UsageError(`${file}: the file contains its own seed ${seed}; remove --seed ${flags.seed}`, "seed-needed");
-  }
   if (inspects !== undefined) return (await import("./inspect/index.ts")).inspect(scenario, seed, catalogue, flags);
   const workers = { workers: 1, registry, own: catalogue.own };
   if (scenario.live === true && scenario.workload.name === "api")
@@ -215,7 +209,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const { repeats } = worldOf(protocolOf(scenario, catalogue));
   const explains = flags.explain === true || flags.futures !== undefined;
   // An earlier report describes the run without the mutation.
-  const earlier = flags.mutation === undefined && repeats ? readRecorded(file, scenario, seed, flags.out) : undefined;
+  const earlier = flags.mutation === undefined && repeats ? recorded : undefined;
   const isOld = isFromOtherEdition(scenario);
   const makeRun = (executor: Executor): Promise<SearchedReplay> =>
     runOrReproduce(executor, scenario, seed, catalogue, { explains, recorded: earlier });
@@ -232,6 +226,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     ];
     for (const line of [...details, ...disruptionLines(alone, how)]) out(line);
     const { violation } = bare;
+    const isOverLimit = exceedsLimit(alone);
+    const passes = bare.verdict === "valid" && !isOverLimit;
     noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
     if (violation !== undefined) for (const line of [...violationLines(alone, violation, how, bare.digest), ""]) out(line);
     const stored = earlier?.digest === bare.digest ? readAnalysis(earlier.failure) : undefined;
@@ -248,10 +244,10 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     const reported = inFreeFolder({ ...alone, folder: `${alone.folder}.replay`, why, isCounterexample: isNew === true }, how);
     writeRun(flags.out, reported, how);
     const page = inFolder(how.out, reported.folder, "report.html");
-    if (violation === undefined && isOld && bare.verdict === "valid" && !exceedsLimit(alone)) {
+    if (isOld && passes) {
       out(`${paint("yellow", "not reproduced")} (seed ${seed}, digest ${bare.digest}); report ${page}`);
     } else if (violation === undefined) {
-      for (const line of [verdictLine(bare, seed, page, exceedsLimit(alone)), ...lastLinesOf(traced)]) out(line);
+      for (const line of [verdictLine(bare, seed, page, isOverLimit), ...lastLinesOf(traced)]) out(line);
     } else {
       const isMinimal = scenario.explicit !== undefined || workloadOf(scenario, catalogue).isMinimal?.(traced.plan.operations);
       // `run` has no --mutation.
@@ -277,34 +273,19 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
         return exit.undecided;
       }
     }
-    if (isOld && violation === undefined && !exceedsLimit(alone)) {
+    if (isOld && violation === undefined && !isOverLimit) {
       complain("the bug may be fixed, or may be out of this plan's reach; to confirm a fix, run its scenario", "not-reproduced");
       return exit.undecided;
     }
-    // The moment at which the memory runs out depends on the machine, and a nondeterministic run has no fixed digest.
-    const isExplained = (isOld || (changed !== undefined && violation !== undefined)) && earlier?.digest !== bare.digest;
-    const isUnsteady = ["out-of-memory", "determinism"].includes(violation?.check ?? "");
-    const hasFix = isFixed(replayed, earlier);
-    if (hasFix) out("note: your code has changed, and this plan now passes; to test other timing too, run its scenario");
-    const recorded = isUnsteady || isExplained || hasFix ? undefined : earlier;
-    if (recorded !== undefined && recorded.digest !== bare.digest) {
-      const other = `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}`;
-      if (changed !== undefined) {
-        complain(`${other}, and its inputs have changed, so this replay cannot tell whether the bug remains`, "other-digest");
-        return exit.undecided;
-      }
-      const executables =
-        bare.inputs !== undefined && scenario.inputs === undefined ? "an executable or a file that it reads, " : "";
-      complain(
-        `${other}: ${violation === undefined ? "if you have fixed the bug, confirm that with `seedquake run`; " : ""}your code, ${executables}the scenario, seedquake or the Node.js version has changed (apps run on Node's built-in modules; this is ${process.version}); a counterexample.yaml keeps its plan despite such changes${platformHint(recorded.failure ?? recorded.report)}`,
-        "other-digest",
-      );
+    const comparison = earlier === undefined ? {} : compareDigests(file, replayed, earlier, passes);
+    if ("error" in comparison) {
+      complain(comparison.error, "other-digest");
       return exit.undecided;
     }
-    if (recorded !== undefined) out(`the digest matches ${recorded.where}`);
+    if (comparison.note !== undefined) out(comparison.note);
     if (!repeats) out(doesNotRepeat);
     if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
-    return statusWithoutViolation(scenario, exceedsLimit(alone), bare.verdict === "valid" && isUnsearched !== true);
+    return statusWithoutViolation(scenario, isOverLimit, bare.verdict === "valid" && isUnsearched !== true);
   });
 }
 
