@@ -1,6 +1,6 @@
 /** Regressions and --last-failed repeat a failure with its scenario as that is now. Uses the built dist/. */
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -114,6 +114,19 @@ it("saves a new failure, but no known one", async () => {
   edit("tickets.ts", "/* other */", 'throw new Error("boom");');
   expect((await run(...baseline, "--save")).status).toBe(1);
   expect(readFileSync(path("regressions.yaml"), "utf8")).toContain("was: contract");
+});
+
+it("does not save a bug again that a regression shows, but saves another", async () => {
+  const { path, edit, run } = project("saved-once");
+  const count = (): number => readdirSync(path("regressions")).length;
+  await run("--save");
+  const before = count();
+  edit("regressions.yaml", "500 runs", "2 runs");
+  expect((await run("--seed", "100", "--save")).out).toContain("fails in the same way");
+  expect(count()).toBe(before);
+  edit("tickets.ts", "/* other */", 'throw new Error("boom");');
+  await run("scenarios/tickets.yaml", "--seed", "200", "--save");
+  expect(count()).toBe(before + 1);
 });
 
 it("compares a run of --last-failed with the known bugs of its scenario", async () => {

@@ -12,11 +12,16 @@ function isOfOldFile({ scenario }: Campaign): boolean {
   return isFromOtherEdition(scenario) || scenario.recorded?.replaced?.isFromOtherEdition === true;
 }
 
+/** Whether the campaign is of such a file, and runs other plans than the saved one. */
+export function variesOldFile(campaign: Campaign): boolean {
+  const { variations, recorded } = campaign.scenario;
+  return isOfOldFile(campaign) && (variations ?? recorded?.replaced) !== undefined;
+}
+
 /** Whether only another plan shows the bug of such a file, and this is the first campaign with that bug. Its failure is worth saving. */
 export function hasNewPlan(campaign: Campaign, all: readonly Campaign[]): boolean {
-  const { file, variations, recorded } = campaign.scenario;
-  const first = all.find(({ scenario, failures }) => scenario.file === file && failures.length > 0);
-  return campaign === first && isOfOldFile(campaign) && (variations ?? recorded?.replaced) !== undefined;
+  const first = all.find(({ scenario, failures }) => scenario.file === campaign.scenario.file && failures.length > 0);
+  return campaign === first && variesOldFile(campaign);
 }
 
 /** Marks each such file whose runs have passed, or have shown its bug. A stale one stays as it is. Returns one line for each file. */

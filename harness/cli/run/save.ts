@@ -2,8 +2,8 @@
 
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { Campaign } from "../../campaign/campaign.ts";
-import { idOf } from "../../campaign/failure-groups.ts";
+import type { Campaign, Failure } from "../../campaign/campaign.ts";
+import { distinctBugs, idOf } from "../../campaign/failure-groups.ts";
 import { isExpected } from "../../campaign/verdict.ts";
 import { updateFile } from "../../project/write-file.ts";
 import { folderName } from "../../report/index.ts";
@@ -18,7 +18,7 @@ import { formatUs } from "../../text/units.ts";
 import { counterexampleText } from "../counterexample-text.ts";
 import { UsageError } from "../usage.ts";
 import type { BaselineGate } from "./baseline.ts";
-import { hasNewPlan, saveAgain } from "./save-again.ts";
+import { hasNewPlan, saveAgain, variesOldFile } from "./save-again.ts";
 
 /** The suite file, and the folder for its counterexamples. */
 const suite = "scenarios/regressions.yaml";
@@ -42,11 +42,31 @@ interface FoundBug {
   readonly record?: FailureRecord | undefined;
 }
 
+/** A failure that the regression in `file` shows. `origin`: the name of the scenario that has found it. */
+interface SavedBug {
+  readonly file: string;
+  readonly origin: string;
+  readonly failure: Failure;
+}
+
+const originOf = (scenario: Scenario): string => scenario.recorded?.scenario ?? fullName(scenario);
+
+/** The failures of the regressions that have run. */
+function bugsOfRegressions(campaigns: readonly Campaign[]): SavedBug[] {
+  return campaigns.flatMap((campaign) => {
+    const { scenario, failures } = campaign;
+    if (scenario.regression !== true || scenario.recorded?.isLastFailed === true || variesOldFile(campaign)) return [];
+    return failures.map((failure) => ({ file: scenario.file, origin: originOf(scenario), failure }));
+  });
+}
+
 /** Saves the unexpected failures that are new, or all during an update: the regression of a known bug fails the next run. Returns one line for each. */
 export function saveFailures(campaigns: readonly Campaign[], gate: BaselineGate, catalogue: Catalogue): readonly string[] {
+  const savedBugs = bugsOfRegressions(campaigns);
   const saved = campaigns.flatMap((campaign) => {
     const { scenario, failures } = campaign;
     if (scenario.regression === true && !hasNewPlan(campaign, campaigns)) return [];
+    const earlierBugs = savedBugs.filter(({ origin }) => origin === originOf(scenario));
     const maybeKnown = gate.maybeKnownIn(campaign);
     return failures
       .filter(({ violation, unconfirmed }) => unconfirmed !== true && !isExpected(scenario, violation))
@@ -56,8 +76,11 @@ export function saveFailures(campaigns: readonly Campaign[], gate: BaselineGate,
         if (maybeKnown.includes(failure)) return `not saved, because it may be a bug that the baseline lists: ${was}`;
         const name = folderName(scenario, idOf(failure));
         if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;
+        const same = earlierBugs.find((bug) => distinctBugs([bug.failure, failure]).length === 1);
+        if (same !== undefined) return `not saved, because ${same.file} fails in the same way: ${was}`;
         const origin = scenario.recorded?.search?.origin ?? scenario;
         const { file } = saveRegression(name, explicit, { origin, violation, run, was }, catalogue);
+        savedBugs.push({ file, origin: originOf(scenario), failure });
         const advice = gate.isUpdate ? ", and fails until the bug is fixed or --update-baseline records the regression too" : "";
         return `saved as ${file}; \`seedquake run\` runs it first from now on (${suite})${advice}`;
       });
