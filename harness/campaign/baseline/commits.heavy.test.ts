@@ -152,14 +152,21 @@ describe("a baseline of an edition in which the seeds gave other runs", () => {
   }
   const code = { drops: 2 } as const;
 
-  it("passes unchanged code although further seeds fail now, and asks for an update", async () => {
-    const entries = await recordEarlier(code, (seed) => seed <= 6);
-    expect(await gate(code, entries)).toMatchObject({
+  it("passes unchanged code, and asks for an update", async () => {
+    expect(await gate(code, await recordEarlier(code))).toMatchObject({
       status: "known",
       said: expect.stringContaining("an earlier version recorded it"),
     });
+  });
+
+  it("does not pass a few further failing seeds while the known failures keep their times, as in this edition", async () => {
+    const entries = await recordEarlier(code, (seed) => seed <= 6);
     const ofThisEdition = entries.map((entry) => (entry.seeds ? { ...entry, seeds: { ...entry.seeds, edition } } : entry));
-    expect(await gate(code, ofThisEdition)).toMatchObject({ status: "inconclusive" });
+    for (const one of [entries, ofThisEdition])
+      expect(await gate(code, one)).toMatchObject({
+        status: "inconclusive",
+        said: expect.stringContaining("(rule worse-seeds)"),
+      });
   });
 
   it("counts a more frequent check only if more runs fail in all", async () => {

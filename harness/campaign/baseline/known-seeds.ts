@@ -6,7 +6,16 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import { coversOrigin } from "./entries.ts";
 import type { RecordedSeeds, Sample, SampledFinding } from "./evidence.ts";
 import type { BaselineEntry } from "./file.ts";
-import { type Context, isInRange, occurrencesIn, rangeOf, SeedComparison, supportsDoubt, timingOf } from "./recorded-seeds.ts";
+import {
+  type Context,
+  isImbalanced,
+  isInRange,
+  occurrencesIn,
+  rangeOf,
+  SeedComparison,
+  supportsDoubt,
+  timingOf,
+} from "./recorded-seeds.ts";
 
 /** Whether an entry has the check, service and cause of a finding. */
 export function isEntryOf(entry: BaselineEntry, { kind, id: { service, cause } }: SampledFinding): boolean {
@@ -65,14 +74,18 @@ export class KnownSeeds {
     return this.sample.findings.filter((finding) => this.entriesOf(finding).length === 0);
   }
 
-  /** Whether so many seeds that used to pass every check now fail that chance is an unlikely explanation. */
+  /**
+   * Whether so many seeds that used to pass every check now fail that chance is an unlikely explanation. If the known failures have kept their
+   * exact times, chance explains nothing, and one such seed can be enough.
+   */
   get hasMoreFailingSeeds(): boolean {
     const { sample, records } = this;
     const isInBoth = (seed: number): boolean => [sample, ...records.map(rangeOf)].every((range) => isInRange(seed, range));
     const before = new Set([...occurrencesIn(records).keys()].filter(isInBoth));
     const now = new Set(sample.findings.flatMap(({ seeds }) => [...seeds.keys()]).filter(isInBoth));
     const kept = [...now].filter((seed) => before.has(seed)).length;
-    return supportsDoubt(now.size - kept, before.size - kept);
+    const [worse, better] = [now.size - kept, before.size - kept];
+    return this.comparisons.some(({ isSteady }) => isSteady) ? isImbalanced(worse, better) : supportsDoubt(worse, better);
   }
 
   /** The number of seeds from the sample's first to the last recorded one. It is 0 if that first seed was not recorded. */

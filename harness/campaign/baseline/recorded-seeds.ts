@@ -251,7 +251,10 @@ interface Changes {
 
 const sizeOf = ({ only, earlier }: Changes): number => only.length + earlier.length;
 
-const pValueOf = (worse: number, better: number): number => (worse > imbalance * better ? signPValue(worse, better) : 1);
+/** Whether far more seeds have got worse than better. */
+export const isImbalanced = (worse: number, better: number): boolean => worse > imbalance * better;
+
+const pValueOf = (worse: number, better: number): number => (isImbalanced(worse, better) ? signPValue(worse, better) : 1);
 
 /** Whether the sign test supports a doubt that other evidence has already raised. */
 export const supportsDoubt = (worse: number, better: number): boolean => pValueOf(worse, better) < support;

@@ -91,7 +91,7 @@ export class Suspects {
     return comparison?.worseSeeds() ?? comparison?.addedSeeds();
   }
 
-  /** Like `worseningOf`. Another edition may explain a few worse seeds, or other checks in runs that failed anyway, if their stories are known. */
+  /** Like `worseningOf`. Another edition may explain worse seeds with known stories, unless more runs fail in all. */
   private async unexplainedWorseningOf(finding: SampledFinding): Promise<SeedDoubt | undefined> {
     const doubt = this.worseningOf(finding);
     const comparison = this.all.comparisonOf(finding);
