@@ -1,6 +1,6 @@
 /** Tells the files that any release of seedquake has written from the user's files of the same name, by their contents. */
 
-import { closeSync, existsSync, lstatSync, openSync, readFileSync, readSync, statSync } from "node:fs";
+import { closeSync, lstatSync, openSync, readSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
 /** The subfolder that takes the reports when a file of the user is in their way. */
@@ -12,8 +12,6 @@ export const logHeader = "seedquake race: the output of the set-up command and t
 export const raceShardName = "race-shard.json";
 
 const headBytes = 4_096;
-/** The log of a run is a little older than the run's duration suggests, because the reports are written afterwards. */
-const reportingMs = 60_000;
 
 /** Undefined for a folder, and for a file that cannot be read. */
 function headOf(path: string): string | undefined {
@@ -46,21 +44,6 @@ function writtenWith(name: string): Recognizer {
 
 const hasLogHeader: Recognizer = (path) => headOf(path)?.startsWith(logHeader) === true;
 
-/** The log of 0.4.0 has no header. It was last changed during the run of `race` that the summary beside it describes. */
-function isLogWithoutHeader(path: string): boolean {
-  const summary = join(dirname(path), "summary.json");
-  // A later release has left this file alone before.
-  if (hasLogHeader(path) || existsSync(join(dirname(path), subfolderName, "tests.log")) || !isOwn(summary)) return false;
-  if (headOf(join(dirname(path), "summary.md"))?.startsWith("## seedquake race: ") !== true) return false;
-  try {
-    const { campaigns } = JSON.parse(readFileSync(summary, "utf8")) as { campaigns: { timing: { wallMs: number } }[] };
-    const ageMs = statSync(summary).mtimeMs - statSync(path).mtimeMs;
-    return ageMs >= 0 && ageMs <= campaigns[0]!.timing.wallMs + reportingMs;
-  } catch {
-    return false;
-  }
-}
-
 const trace = beginsLike(/^\{"n":\d+,"atUs":/);
 
 /** The files with fixed names, by the kind of folder that has them. */
@@ -75,8 +58,8 @@ const recognizers = {
     "mutants.json": beginsLike(/^\{\s*"schemaVersion":\s*\d+,\s*"protocols":/),
   },
   logs: {
-    "tests.log": (path) => hasLogHeader(path) || isLogWithoutHeader(path),
-    "tests.replay.log": (path) => hasLogHeader(path) || isLogWithoutHeader(join(dirname(path), "tests.log")),
+    "tests.log": hasLogHeader,
+    "tests.replay.log": hasLogHeader,
   },
   coverage: {
     "coverage.html": beginsLike(/^<!doctype html>\n.*<title>Coverage of [^<]* - seedquake<\/title>/),

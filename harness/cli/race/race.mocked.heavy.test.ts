@@ -1,16 +1,6 @@
 /** The command `race` and the replay of its findings, on results that are made by hand. */
 
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -337,16 +327,10 @@ describe("race", () => {
     expect(read("reports/seedquake/junit.xml")).toContain("<testsuites");
   });
 
-  it("replaces the log of 0.4.0, which has no header, but not a later file of the user", async () => {
+  it("replaces its own log, but not a file of the user", async () => {
     await race({});
-    const { mtimeMs } = statSync("reports/summary.json");
-    const putLog = (text: string, atMs: number): void => {
-      writeFileSync("reports/tests.log", text);
-      utimesSync("reports/tests.log", atMs / 1_000, atMs / 1_000);
-    };
-    putLog("5 passing\n", mtimeMs - 100);
     expect((await race({})).err).toBe("");
-    putLog("my own", statSync("reports/summary.json").mtimeMs + 1);
+    writeFileSync("reports/tests.log", "my own");
     for (let i = 0; i < 2; i++) expect((await race({})).err).toContain("reports/tests.log was not written by seedquake");
     expect(read("reports/tests.log")).toBe("my own");
   });

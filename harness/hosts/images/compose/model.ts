@@ -38,7 +38,7 @@ export const harmlessKeys: HarmlessKeys = new HarmlessKeys(
   { "networks.driver": "bridge", "ipam.driver": "default", enable_ipv4: "true" },
 );
 
-/** Earlier versions refused these keys, so `ignore` may list them, and still removes them. */
+/** These keys are accepted, but `ignore` can remove them too. */
 const ignorable = [...kernelSettings.split(/\s+/), "post_start", "pre_stop", "dns", "dns_search"];
 
 const sharesNamespace = "each container is a machine of its own; run the programs that need each other in one service";

@@ -20,7 +20,7 @@ import { type Difference, GeneratedValues } from "../compare/generated-values.ts
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { type RequestSequence, responseOf, responseTo } from "../runner/sequence.ts";
-import { ranksFindings, type Settings } from "../settings.ts";
+import type { Settings } from "../settings.ts";
 import { asIfSerial, observedIn } from "./as-if-serial.ts";
 import { type ObservedRequest, overlaps, serialSequence } from "./observed.ts";
 import { isDeadlock } from "./severity.ts";
@@ -70,8 +70,7 @@ export const noServerErrors = sideCheck(
   (recording, reruns) => {
     const settings = reruns.settings as Settings;
     const isAllowed = settings.allow?.includes("server-errors") === true;
-    // Where findings are accepted by their severity, a deadlock counts as wrong data.
-    if (isAllowed && !ranksFindings(settings)) return undefined;
+    // A deadlock counts as wrong data, which `allow` never accepts.
     const hasDeadlocked = ({ id }: RecordedOperation): boolean =>
       recording.readings?.activities.get(id)?.steps.some(isDeadlock) === true;
     const { execution, requests } = observedIn(recording, reruns);

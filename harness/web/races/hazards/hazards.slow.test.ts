@@ -51,7 +51,7 @@ it("finds an exhausted pool and opposite lock orders, and accepts parallel queri
       {
         ...withPostgres(items, server),
         operations,
-        settings: "budget: 1, also: [deadlocks], allow: [server-errors, extra-rows]",
+        settings: "budget: 1, also: [deadlocks], allow: [server-errors]",
       },
       2,
     ),

@@ -13,7 +13,6 @@ import { asIfSerialName, describeVerdict, violationOf } from "../checks/verdicts
 import type { GeneratedValues } from "../compare/generated-values.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { callOf, type Execution, preemptionsOf, responseTo, sequenceOf } from "../runner/sequence.ts";
-import { ranksFindings } from "../settings.ts";
 import type { RacePlan } from "./candidates.ts";
 import { allNamesOf, effectsOf, type RaceEffects } from "./race-effects.ts";
 
@@ -294,14 +293,12 @@ export class Findings {
     const atUs = execution.attempts.get(failed.id)!.returnedAtUs;
     const violation = { family: "checker", check: "no-server-errors", code: callOf(failed).f, sentence, atUs } as const;
     const hasDeadlocked = execution.activities.get(failed.id)?.steps.some(isDeadlock) === true;
-    // `allow: [server-errors]` alone has always accepted a deadlock too.
-    const isRanked = settings.allow?.includes("server-errors") !== true || ranksFindings(settings);
     return {
       kind: "server-error",
       f: callOf(failed).f,
       sentence,
       violation,
-      impact: hasDeadlocked && isRanked ? wrongData : serverError,
+      impact: hasDeadlocked ? wrongData : serverError,
     };
   }
 }
