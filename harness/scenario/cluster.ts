@@ -81,9 +81,7 @@ function serversOfRole(
   return numbers.map((number) => ({ id: id(number), role: role.name }));
 }
 
-/**
- * The number of the first node. Programs had n1, n2, ... in earlier releases. A scenario keeps those names if it mentions nodes, and not n0.
- */
+/** The number of the first node. Programs count from n0, as in Maelstrom, unless the scenario mentions nodes and not n0. */
 export function numberingOf(
   file: ScenarioFile,
   protocol: Protocol,

@@ -50,8 +50,9 @@ import { checkHostFailure, checkReboot } from "./servers/host-failure.ts";
 import { withPlatformApp } from "./servers/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./servers/program.ts";
 import { checkRecreation, untestedAddresses } from "./servers/recreation.ts";
-import { compileRoundTrip, compileServices, limitsOf, withServiceChecks } from "./servers/services.ts";
+import { compileRoundTrip, compileServices, withServiceChecks } from "./servers/services.ts";
 import { isMarkedExplicit } from "./stored/format.ts";
+import { migrateLimits } from "./stored/in-context.ts";
 import { migrate } from "./stored/migrate.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
@@ -404,7 +405,7 @@ function compile(
     },
     ...compileGoals(file, protocol, report),
     ...knownOf(file, report),
-    limits: compileLimits(limitsOf(file, workload), check, report, file.old !== undefined && runs === "app" && !world.isLive),
+    limits: compileLimits(migrateLimits(file, workload, report), check, report, upgradesSimulatedApp(file, protocol)),
     // The rollout follows the requests, so dry runs and delayed messages would add only cost.
     ...(old && workload.script && !explicit && { strategy: "random" as const }),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
@@ -546,6 +547,12 @@ function mutantOf({ mutant, protocol }: ScenarioFile, mutants: readonly Mutant[]
   if (found === undefined)
     report(["mutant"], "unknown-name", `${protocol} has no mutant "${mutant}"; ${suggestMutant(mutant, mutants)}`);
   return found?.name;
+}
+
+/** Only then are the locks of database migrations measured. */
+function upgradesSimulatedApp({ old }: ScenarioFile, system: System): boolean {
+  const { runs, isLive } = worldOf(system);
+  return old !== undefined && runs === "app" && !isLive;
 }
 
 /** Every combination of an old or current file name with an old or current case name, except the current pair. */

@@ -9,6 +9,7 @@ import type { Catalogue } from "./catalogue.ts";
 import { asExplicit } from "./explicit.ts";
 import { loadScenario } from "./load.ts";
 import { ScenarioError } from "./problems/problems.ts";
+import { migrateSavedRun } from "./stored/in-context.ts";
 import { writeExplicit } from "./text/write.ts";
 import { readYaml } from "./text/yaml.ts";
 
@@ -88,10 +89,8 @@ export function savedRunOf(explicit: Scenario, { options, settleUs }: Scenario, 
 export function loadSavedRun(saved: SavedRun, scenario: Scenario, catalogue: Catalogue): Scenario | Unusable {
   const { options, settleUs } = scenario;
   const empty = asExplicit(scenario, Number(saved.run["seed"]), { operations: [], faults: [], healAtUs: 0 }, catalogue);
-  // Releases up to 0.10.0 did not save `start`, so the scenario's applies if it has one.
-  const isOwn = (key: string): boolean => (key === "start" ? scenario.start !== undefined : !runKeys.includes(key));
-  const own = Object.entries(keysOf(empty, catalogue)).filter(([key]) => isOwn(key));
-  const run = Object.entries(saved.run).filter(([key]) => runKeys.includes(key));
+  const own = Object.entries(keysOf(empty, catalogue)).filter(([key]) => !runKeys.includes(key));
+  const run = Object.entries(migrateSavedRun(saved.run, scenario)).filter(([key]) => runKeys.includes(key));
   const generated = Object.entries(saved.options ?? {}).filter(([name]) => Object.hasOwn(options, name));
   const text = JSON.stringify(Object.fromEntries([...own, ...run]));
   try {

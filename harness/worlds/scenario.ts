@@ -273,7 +273,7 @@ export interface Scenario {
   readonly variations?: { readonly suite: string; readonly longestUs: Readonly<Record<string, number>> };
   /** For an explicit scenario: its plan, and the seed for message delays and losses. Nothing else is generated. */
   readonly explicit?: { readonly seed: number; readonly plan: Plan };
-  /** For an explicit scenario: the edition that saved it. Absent if it was written by hand, or by a release up to 0.13.0. */
+  /** For an explicit scenario: the edition that saved it. Absent if it was written by hand. See `lastUnstatedEdition` for old files. */
   readonly edition?: number;
   /** For a counterexample: the check that its run violated when it was saved. Absent in a plan that is not known to have failed. */
   readonly violated?: string;

@@ -4,7 +4,7 @@
  */
 
 import { z } from "zod";
-import { type Disruption, isDisruptionName, samplesOf, worstBy } from "../../check/servers/disruptions.ts";
+import { type Disruption, samplesOf, worstBy } from "../../check/servers/disruptions.ts";
 import { allowsNoFailure, amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts";
 import { limitName } from "../../scenario/index.ts";
 import { edition } from "../../scenario/stored/edition.ts";
@@ -262,17 +262,8 @@ function hasRisen(figure: FigureName, before: number | undefined, now: number): 
   return before !== undefined && now > before && amount(figure, now) !== amount(figure, before);
 }
 
-/** Releases up to 0.11.0 gave an HTTP service under the workload jobs the table of a store. */
-function hasRowsOfStore({ scenario }: Campaign, { rows }: KnownFigures): boolean {
-  return scenario.roundTrip === "own" && Object.keys(rows).some(isDisruptionName);
-}
-
 /** Compares the table of disruptions. Where a recorded seed was run again, that run may clear a worse value. */
 export function compareRows(campaign: Campaign, known: KnownFigures): FigureChange[] {
-  if (hasRowsOfStore(campaign, known)) {
-    const sentence = "the rows were not compared, because the baseline has those of a store; record them with --update-baseline";
-    return [{ check: "disruptions", isNew: false, sentence }];
-  }
   const names = new Set([...tableOf(campaign).map(({ name }) => name), ...Object.keys(known.rows)]);
   return [...names].flatMap((name) =>
     columnsOf(campaign, name).flatMap((column) => compareCell(campaign, name, column, known.rows[name]) ?? []),

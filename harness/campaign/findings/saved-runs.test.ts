@@ -85,6 +85,13 @@ describe("the search", () => {
     expect([result.found, whyUnsearched(result)]).toEqual([undefined, expect.stringContaining("no variation")]);
   });
 
+  it("takes an old file without its comment for a saved failure, if it has the keys that seedquake wrote", () => {
+    const { catalogue, saved } = load(bugs.none, plan);
+    const stripped = writeExplicit(saved, catalogue).replace(/^format: .*/m, "format: 11");
+    expect(stripped).not.toMatch(/#|violated|edition/);
+    expect(search(bugs.variation, stripped).found).toMatchObject({ stage: "variation" });
+  });
+
   it.each([
     `${old}\nedition: ${edition}`,
     plan,

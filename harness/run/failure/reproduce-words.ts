@@ -1,6 +1,6 @@
 /** The sentences about the search of reproduce.ts. None has a full stop. */
 
-import { edition, statedCheck } from "../../scenario/stored/edition.ts";
+import { edition, lastUnstatedEdition, statedCheck } from "../../scenario/stored/edition.ts";
 import { countOf } from "../../text/count.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Reproduction } from "./reproduce.ts";
@@ -10,7 +10,7 @@ export const changesNote = (changes: string): string => `changed since this coun
 /** For a saved failure of another edition. */
 export function editionNote(saved: Scenario): string {
   const isNewer = (saved.edition ?? 0) > edition;
-  const editions = saved.edition === undefined ? "0.13.0 or earlier" : `edition ${saved.edition}`;
+  const editions = (saved.edition ?? 0) <= lastUnstatedEdition ? "0.13.0 or earlier" : `edition ${saved.edition}`;
   const check = statedCheck(saved);
   const what = check === undefined ? "" : ` as a violation of ${check}`;
   return `saved by ${isNewer ? "a later" : "an earlier"} version of seedquake (${editions})${what}, and run under the rules of edition ${edition}`;

@@ -4,7 +4,6 @@ import { sessionsLast } from "../../check/servers/sessions.ts";
 import type { NodeId } from "../../protocol.ts";
 import { requests } from "../../workloads/requests.ts";
 import { atLeastOnce, jobs } from "../../workloads/servers/back-ends/jobs.ts";
-import type { Workload } from "../../workloads/workload.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";
@@ -21,13 +20,6 @@ function isStateless({ supports = [] }: ScenarioFile, system: System): boolean {
 /** A scenario with failovers or maintenance tests the queue itself. */
 function asksForStore({ supports = [] }: ScenarioFile): boolean {
   return supports.includes("failover") || supports.includes("maintenance");
-}
-
-/** Scenarios with the workload jobs were released with `writes-resume`, which a round trip therefore takes for `requests-resume`. */
-export function limitsOf({ limits }: ScenarioFile, { roundTrip }: Workload): ScenarioFile["limits"] {
-  if (roundTrip === undefined || limits?.["writes-resume"] === undefined) return limits;
-  const { "writes-resume": time, ...others } = limits;
-  return { "requests-resume": time, ...others };
 }
 
 export function compileRoundTrip(file: ScenarioFile, system: System): Pick<Scenario, "roundTrip"> {

@@ -8,11 +8,14 @@ import { stream } from "../../sim/index.ts";
 import { isRecord } from "../../text/data.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { World } from "../../worlds/world.ts";
+import { lastUnstatedEdition } from "./edition.ts";
 import type { Keys } from "./spellings.ts";
 
 interface OldRun {
   /** The text of its file. */
   readonly text: string;
+  /** Its keys, before any row was applied. */
+  readonly stored: Keys;
   /** Undefined for a protocol. */
   readonly world: World | undefined;
   readonly workloads: readonly Workload[];
@@ -45,7 +48,16 @@ export const formatRows: readonly FormatRow[] = [
   { upTo: 9, changes: withAutoscaledPods },
   { upTo: 11, defaults: choicesOfSeed },
   { upTo: 11, defaults: ({ text }) => ({ violated: checkInComment(text) }) },
+  { upTo: 11, defaults: ({ stored }) => (isWrittenOut(stored) ? { edition: lastUnstatedEdition } : {}) },
 ];
+
+/** These keys are optional, but every release wrote all of them into a counterexample, even with their default values. */
+const keysOfSavedFile = ["description", "nodes", "clients", "network", "settle", "expect", "heal", "faults"];
+
+/** Whether the file may have been saved by seedquake, whatever has become of its comment. One that lacks such a key was not. */
+function isWrittenOut(stored: Keys): boolean {
+  return keysOfSavedFile.every((key) => key in stored) && isRecord(stored["clients"]) && "names" in stored["clients"];
+}
 
 /** The check that the comment of a saved failure names. That comment was the last before the keys, and users add theirs above it. */
 function checkInComment(text: string): string | undefined {

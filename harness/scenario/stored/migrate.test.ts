@@ -13,6 +13,7 @@ import { loadSavedRun, savedRunOf } from "../saved-runs.ts";
 import { formatScenario } from "../text/fmt.ts";
 import { writeExplicit } from "../text/write.ts";
 import { edition, withViolatedCheck } from "./edition.ts";
+import { migrateLimits } from "./in-context.ts";
 import { migrate } from "./migrate.ts";
 import { findOldSpellings } from "./spellings.ts";
 
@@ -155,6 +156,16 @@ describe("an explicit scenario of an earlier format", () => {
     );
     expect(load(text.replace(/^#.*/, "# by hand")).violated).toBeUndefined();
   });
+});
+
+it("takes writes-resume for requests-resume only in a round trip, and refuses both", () => {
+  const problems: string[] = [];
+  const migrated = (limits: object, roundTrip?: object) =>
+    migrateLimits({ limits } as never, { roundTrip } as never, (_path, code) => void problems.push(code));
+  const old = { "writes-resume": "1s" };
+  expect([migrated(old), migrated(old, {}), problems]).toEqual([old, { "requests-resume": "1s" }, []]);
+  migrated({ ...old, "requests-resume": "2s" }, {});
+  expect(problems).toEqual(["either-or"]);
 });
 
 it("refuses a newer format", () => {

@@ -39,7 +39,13 @@ export function migrate(stored: unknown, file: StoredFile): Migrated {
   const { format, seed } = renamed.data;
   const rows = formatRows.filter(({ upTo }) => typeof format === "number" && format <= upTo);
   if (rows.length === 0 || !Number.isSafeInteger(seed)) return renamed;
-  const run = { text: file.text, workloads: file.workloads, world: file.system()?.world, seed: Number(seed) };
+  const run = {
+    text: file.text,
+    stored: renamed.data,
+    workloads: file.workloads,
+    world: file.system()?.world,
+    seed: Number(seed),
+  };
   const data = { ...renamed.data };
   for (const { defaults, changes } of rows) {
     for (const [key, value] of Object.entries(defaults?.(run) ?? {}))

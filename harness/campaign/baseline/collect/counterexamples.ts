@@ -45,16 +45,15 @@ export class Comparer {
     const replays = new Map<Example, Replay>();
     const candidates = this.candidatesFor(failure);
     const found = candidates.length === 0 ? undefined : await this.fingerprintOf(failure);
-    const { start } = failure.scenario;
     for (const known of candidates) {
       const error = hasShape(known, failure.violation) ? "same" : mayBeOtherSymptom(known, failure, found) ? "related" : "other";
       const story = found && compareStories(known, failure, found);
       const compared = { error, story, isOfOtherEdition: isOfOtherEdition(known.example.run) } as const;
-      if (error !== "other") replays.set(known.example, { result: await this.recurrenceOf(known, start), ...compared });
+      if (error !== "other") replays.set(known.example, { result: await this.recurrenceOf(known), ...compared });
       else if (found === undefined) replays.set(known.example, { result: undefined, error });
     }
     for (const known of this.known.filter(isRecorded))
-      if (differsInNames(known, failure) && (await this.recurrenceOf(known, start)) === "stale")
+      if (differsInNames(known, failure) && (await this.recurrenceOf(known)) === "stale")
         replays.set(known.example, { result: "stale", error: "renamed" });
     return replays;
   }
@@ -66,7 +65,7 @@ export class Comparer {
 
   /** Why the run of the entry's counterexample is not a pass, as a predicate. Undefined if it passes, or if there is none. */
   async whyNoPass({ example, check }: BaselineEntry): Promise<string | undefined> {
-    const loaded = example && this.load(example, undefined);
+    const loaded = example && this.load(example);
     if (loaded === undefined) return undefined;
     if ("error" in loaded) return `could not be run: ${loaded.error}`;
     // A violation of another check hides nothing if the run goes on after it.
@@ -90,7 +89,7 @@ export class Comparer {
 
   /** Whether the counterexamples of all these entries now pass, although their runs show no change of timing. */
   async passUnchanged(entries: readonly BaselineEntry[]): Promise<boolean> {
-    for (const known of entries) if (!isRecorded(known) || (await this.replay(known, undefined, true)) !== "gone") return false;
+    for (const known of entries) if (!isRecorded(known) || (await this.replay(known, true)) !== "gone") return false;
     return true;
   }
 
@@ -139,35 +138,28 @@ export class Comparer {
       .filter((known) => known.check === qualifiedCheck(failure.violation) && coversOrigin(known, fieldsOf(failure)));
   }
 
-  /** Releases up to 0.10.0 did not save how Linux servers had started, so `start` is the default. */
-  private load(example: Example, start: Scenario["start"]): Scenario | Unusable {
-    const run = { ...(start && { start }), ...example.run };
+  private load(example: Example): Scenario | Unusable {
     const { scenario } = this.campaign;
-    const loaded = loadSavedRun({ ...example, run }, scenario, this.runner.catalogue);
+    const loaded = loadSavedRun(example, scenario, this.runner.catalogue);
     if ("error" in loaded) return loaded;
     return { ...loaded, recorded: { search: { longestUs: longestDurations(scenario, loaded, this.runner.catalogue) } } };
   }
 
-  private async recurrenceOf(known: Recorded, start?: Scenario["start"]): Promise<Recurrence | Unusable> {
+  private async recurrenceOf(known: Recorded): Promise<Recurrence | Unusable> {
     const { example } = known;
-    if (!this.recurrences.has(example)) this.recurrences.set(example, await this.replay(known, start));
+    if (!this.recurrences.has(example)) this.recurrences.set(example, await this.replay(known));
     return this.recurrences.get(example)!;
   }
 
-  private async replay(known: Recorded, start: Scenario["start"], isExact = false): Promise<Recurrence | Unusable> {
+  private async replay(known: Recorded, isExact = false): Promise<Recurrence | Unusable> {
     const { signature, example } = known;
-    const loaded = this.load(example, start);
+    const loaded = this.load(example);
     if ("error" in loaded) return loaded;
     const task = { kind: "recurrence", shape: shapeIn(signature), known: example.fingerprint, isExact } as const;
     // Another finding of the campaign may now come first, and end the run.
     const others = (this.campaign.findings ?? []).filter(({ kind }) => !task.shape.startsWith(kind));
     const violations = others.map(({ violation }) => violation);
-    const run = async (scenario: Scenario): Promise<Recurrence | Unusable> =>
-      (await this.runner.task({ ...task, scenario: withKnown(scenario, violations) })) ?? unfinished;
-    const result = await run(loaded);
-    const isStartOpen = loaded.start !== undefined && (example.run["start"] ?? this.campaign.scenario.start) === undefined;
-    if (result === "recurs" || !isStartOpen) return result;
-    return run({ ...loaded, start: loaded.start === "warm" ? "first" : "warm" });
+    return (await this.runner.task({ ...task, scenario: withKnown(loaded, violations) })) ?? unfinished;
   }
 
   /** Undefined for a failure that was not shrunk, because its story has nearly every step. */
