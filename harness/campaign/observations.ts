@@ -23,8 +23,8 @@ export type CampaignObservation = Classified & CountedObservation;
 /** Those of the most runs come first. */
 export function observationsOf(prepared: Prepared, totals: CampaignTotals, ending: Ending): CampaignObservation[] {
   const { scenario } = prepared;
-  // A failing run ends early, so the gaps of its campaign mean nothing.
-  const hasGaps = scenario.expect.kind === "valid" && totals.counts.invalid === 0 && totals.runs > 0;
+  // A run that fails or has no verdict may end early, so the gaps of its campaign mean nothing.
+  const hasGaps = scenario.expect.kind === "valid" && totals.counts.valid === totals.runs && totals.runs > 0;
   const ofAllRuns = hasGaps
     ? finders.flatMap((find) => find(prepared, totals)).map((one) => ({ ...one, times: 0, runs: 0 }))
     : [];

@@ -62,10 +62,10 @@ it.each<[string, Behaviour, string?]>([
   expect(warningsOf(behaviour, outage)).toEqual([]);
 });
 
-it("also names a kind of operation beside a failure", () => {
+it("does not repeat what runs without a verdict have shown", () => {
   const create: Protocol["create"] = (ctx) => ({ onMessage() {}, onRequest: (request) => ctx.fail(request, "no") });
   const { scenario, catalogue } = tiny({ create }, "limits: { messages: 1 }\nruns: 3");
   const { verdict, notes } = runInProcess(scenario, catalogue, {});
   expect(verdict).toBe("violation");
-  expect(groupNotes(notes).notTested).toContainEqual(expect.stringContaining("never succeeded"));
+  expect(notes?.join()).not.toMatch(/never.succeeded/);
 });
