@@ -157,7 +157,7 @@ export async function prepareApp(
     hosts,
     root: relative(process.cwd(), root),
   };
-  const system = { notes, unavailable: unavailable ?? containers.unavailable };
+  const system = { notes, observations: containers.observations ?? [], unavailable: unavailable ?? containers.unavailable };
   const prepared = { hosted, system, programs: [...programs.values()], usedImages };
   return moduleOf(await withClient(prepared, connectOf(name, path, definition), { app: definition, path, root, settings }));
 }
@@ -233,7 +233,10 @@ function platformObstacleOf(app: App, hasExecutables: boolean): string | undefin
 /** An app before it is written as a module. */
 interface DescribedApp extends Omit<PreparedApp, "module"> {
   readonly hosted: HostedApp;
-  readonly system: Pick<System, "notes" | "unavailable" | "builtInClient" | "builtInMaintenance" | "defaultDate" | "routing">;
+  readonly system: Pick<
+    System,
+    "notes" | "observations" | "unavailable" | "builtInClient" | "builtInMaintenance" | "defaultDate" | "routing"
+  >;
 }
 
 /** Adds the built-in client that a connection string selects. @throws BundleError */
@@ -306,6 +309,7 @@ export async function preparePlatformApp(
     platform,
     roles,
     notes,
+    observations = [],
     settings,
     usedImages,
     unavailable: missing,
@@ -319,7 +323,7 @@ export async function preparePlatformApp(
     const empty = { description: "", operates: false, facts: [], maintenance: [], doesNotTolerate: [], hosts: [] };
     const hosted = { ...empty, name, timeoutMs: defaultClientMs, client: client.name, platform, roles, root: dirname(name) };
     const unavailable = reason === undefined ? missing : { reason, isError: false };
-    const prepared = { hosted, system: { notes, unavailable }, programs: [client], usedImages };
+    const prepared = { hosted, system: { notes, observations, unavailable }, programs: [client], usedImages };
     return moduleOf(await withClient(prepared, connect, { app: { roles: {} }, path, root: folder, settings }));
   } finally {
     forgetPathsIn(folder);

@@ -2,4 +2,6 @@
 
 import type { CodeRows } from "../results.ts";
 
-export const raceCodes = {} as const satisfies CodeRows;
+export const raceCodes = {
+  "unmatched-name": { class: "advice", means: "An entry of `skip`, `exempt` or `ignore` matches nothing." },
+} as const satisfies CodeRows;

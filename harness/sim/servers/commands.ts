@@ -35,7 +35,7 @@ export interface CommandCatalog {
   readonly reportsSetup: boolean;
   /** The roles of which every node listens on a port. */
   readonly listeningRoles: readonly string[];
-  readonly warnings: readonly string[];
+  readonly gaps: readonly string[];
   /** Why no command can run, as a sentence without its full stop. */
   readonly problem?: string | undefined;
   /** Set in a rerun in which the commands get their whole timeout after the heal, however many events that takes. */

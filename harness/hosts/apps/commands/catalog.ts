@@ -11,7 +11,7 @@ export const templatesFolder = "/opt/antithesis/test/v1";
 
 const prefixes = commandKinds.map((kind) => `${kind}_`).join(", ");
 
-type Found = Pick<CommandCatalog, "commands" | "warnings" | "problem">;
+type Found = Pick<CommandCatalog, "commands" | "gaps" | "problem">;
 
 export interface TemplateFile extends Omit<TestCommand, "kind"> {
   readonly isExecutable: boolean;
@@ -21,7 +21,7 @@ export interface TemplateFile extends Omit<TestCommand, "kind"> {
 const kindOf = (path: string): TestCommand["kind"] | undefined =>
   commandKinds.find((kind) => basename(path).startsWith(`${kind}_`));
 
-/** The files of `root` and of its subfolders, each of which may be a template. Those one level further down are listed for a warning. */
+/** The files of `root` and of its subfolders, each of which may be a template. Those one level further down are listed as gaps. */
 export function listTemplateFiles(node: NodeId, root: string, list: (folder: string) => FolderEntry[]): TemplateFile[] {
   function filesIn(folder: string, depth: number): TemplateFile[] {
     const template = basename(folder);
@@ -37,7 +37,7 @@ export function listTemplateFiles(node: NodeId, root: string, list: (folder: str
 
 /** `wanted`: the only template to use. `declaring`: the nodes whose role has the field `commands`. */
 export function commandsAmong(files: readonly TemplateFile[], wanted: string | undefined, declaring: readonly NodeId[]): Found {
-  const refuse = (problem: string): Found => ({ commands: [], warnings: [], problem });
+  const refuse = (problem: string): Found => ({ commands: [], gaps: [], problem });
   const named = files.filter(({ path, isNested }) => kindOf(path) !== undefined && !isNested);
   const empty = declaring.find((node) => !named.some((file) => file.node === node));
   if (empty !== undefined)
@@ -58,12 +58,12 @@ export function commandsAmong(files: readonly TemplateFile[], wanted: string | u
   const usable = named.filter((file) => isWanted(file) && file.isExecutable);
   const commands = usable.map(({ name, template, node, path }) => ({ name, template, node, path, kind: kindOf(path)! }));
   const executables = files.filter((file) => file.isExecutable && (file.isNested || isWanted(file)));
-  const warnings = new Set(executables.flatMap((file) => whyUnused(file, commands) ?? []));
+  const gaps = new Set(executables.flatMap((file) => whyUnused(file, commands) ?? []));
   if (!commands.some(isPlanned))
-    warnings.add(
+    gaps.add(
       `there is no driver command in ${templatesFolder} or under \`commands\` of a role, so only the services made requests`,
     );
-  return { commands, warnings: [...warnings] };
+  return { commands, gaps: [...gaps] };
 }
 
 function whyUnused({ name, path, template, isNested }: TemplateFile, commands: readonly TestCommand[]): string | undefined {

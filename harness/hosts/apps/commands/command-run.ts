@@ -18,7 +18,8 @@ import { parseDuration } from "../../../text/units.ts";
 import type { CommandOperation } from "../../../workloads/servers/commands.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import type { Setup } from "../../../worlds/world.ts";
-import { activity, remark } from "../../machine/activity.ts";
+import { activity } from "../../machine/activity.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { Process } from "../../machine/process.ts";
 import { giveUp, type JobEnd, type JobRequest, Jobs } from "./jobs.ts";
 import { CommandStart, type StartOptions } from "./start.ts";
@@ -30,7 +31,7 @@ const noCatalog: CommandCatalog = {
   commands: [],
   reportsSetup: false,
   listeningRoles: [],
-  warnings: [],
+  gaps: [],
   problem: "the trial start was halted",
 };
 
@@ -78,7 +79,7 @@ export class CommandRun {
     this.seed = seed;
     this.template = this.templateOf(plan);
     for (const { name } of this.catalog.commands) this.activity.commands.set(name, 0);
-    for (const warning of this.catalog.warnings) remark("warning", warning);
+    for (const gap of this.catalog.gaps) recordObservation("incomplete-commands", gap);
     this.startUp.awaitReady(this.catalog);
     this.checksOfServices = this.activity.assertions.checks;
     const first = this.choose(
@@ -134,8 +135,8 @@ export class CommandRun {
     const isWhole = this.ended.every(({ command, isComplete }) => isComplete || !isDriver(command));
     const last = wanted.kind === "finally" && !isWhole ? fallback : wanted;
     if (last === undefined) {
-      remark(
-        "warning",
+      recordObservation(
+        "incomplete-commands",
         "no final command ran, because a fault had stopped a driver; only an `eventually_` command can check such runs",
       );
       return;
@@ -203,7 +204,7 @@ export class CommandRun {
     const overdue = cluster.nowUs < deadlineUs ? [] : this.jobs.open;
     const within = `within ${this.options.settings.timeout} after the faults ended`;
     for (const { name, node } of overdue.map(({ command }) => command))
-      remark("warning", `the command ${name} on ${node} has not ended ${within}, and was killed`);
+      recordObservation("incomplete-commands", `the command ${name} on ${node} has not ended ${within}, and was killed`);
     this.jobs.cancelAll();
     this.awaitJobs();
   }

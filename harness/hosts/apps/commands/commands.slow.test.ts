@@ -64,7 +64,7 @@ describe("the rules", () => {
       "b/anytime_look": holds,
     });
     const said = await expectResult(check({ tester }, { commands: { operations: 12 }, runs: 10, reach: ["drivers overlap"] }), 0);
-    expect(said).not.toMatch(/never ran to their end|warning/);
+    expect(said).not.toMatch(/never ran to their end|never runs|was killed/);
   });
 
   it("kill the drivers before an eventually command", async () => {

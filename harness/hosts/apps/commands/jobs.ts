@@ -6,10 +6,10 @@ import { assertionsCheck } from "../../../sim/servers/assertions.ts";
 import { isDriver, type TestCommand } from "../../../sim/servers/commands.ts";
 import type { ExecutableProcess } from "../../executables/process.ts";
 import type { SpawnedExit } from "../../executables/tasks/spawned.ts";
-import { remark } from "../../machine/activity.ts";
 import { causeOf } from "../../machine/crash.ts";
 import { judgeCommandExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import { printedAt } from "../../machine/printed.ts";
 import { describeExit, endOf } from "../../machine/process.ts";
 import { executableOf } from "../node-containers.ts";
@@ -157,7 +157,7 @@ export class Jobs {
     if (exit.code === 0) finish({ kind: "completed" });
     else if (job.isCancelled === true) finish({ kind: "interrupted", why: "it was killed at the end of the run" });
     else if (verdict.kind === "legitimate") {
-      remark("exit", `the command ${name} exited with code ${exit.code} ${verdict.why}`);
+      recordObservation("unplanned-exit", `the command ${name} exited with code ${exit.code} ${verdict.why}`);
       finish({ kind: "interrupted", why: `it exited with code ${exit.code} ${verdict.why}` });
     } else if (exit.limit === undefined) reportFailure(job, machine, exit);
     else ctx.whenApplied(() => giveUp(this.cluster, `the command ${name} on ${job.command.node} ${exit.limit}`));

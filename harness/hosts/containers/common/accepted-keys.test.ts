@@ -54,7 +54,8 @@ function composeNotes(key: Key): string[] {
 }
 
 function notesOn(data: object): string[] {
-  return new Objects([{ data: { ...data }, placeOf: () => "m.yaml:1" }], {}).notes;
+  const { notes, observations } = new Objects([{ data: { ...data }, placeOf: () => "m.yaml:1" }], {});
+  return [...notes, ...observations.map(({ text }) => text)];
 }
 
 function manifestNotes(key: Key): string[] {

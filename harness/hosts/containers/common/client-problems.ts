@@ -3,7 +3,7 @@
 import type { Recording } from "../../../check/checkers/recording.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { explain } from "../../common/client-errors.ts";
-import { remark } from "../../machine/activity.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { Exit, ProcessHost } from "../../machine/process.ts";
 
 /** Ends the run without a verdict if the client has died of an uncaught error. */
@@ -18,8 +18,8 @@ export function warnOfFailures({ history, firstEffectsUs }: Recording): void {
   const unknown = history.filter(({ outcome, reason }) => outcome === "info" && reason !== undefined);
   if ((firstEffectsUs?.size ?? 0) > 0 || unknown.length <= history.length / 4) return;
   const advice = "check `ready`, `operate` and `timeoutMs`";
-  remark(
-    "warning",
+  recordObservation(
+    "failing-operations",
     `over a quarter of the operations failed without any fault, the last with: ${unknown.at(-1)!.reason}; ${advice}`,
   );
 }

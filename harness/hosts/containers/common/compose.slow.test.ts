@@ -65,7 +65,7 @@ describe("a container", () => {
       image: "db:1",
       environment: { B: "own" },
     });
-    expect(await passes({ services: { a, init, tini, settings } })).not.toContain("warning");
+    expect(await passes({ services: { a, init, tini, settings } })).not.toMatch(/warning|had to be killed/);
   });
 
   it("is found by all its names and at its address, once it is healthy", async () => {
@@ -429,7 +429,7 @@ describe("a register in a file", () => {
     );
   });
 
-  it("has no verdict if its client crashes, and a warning if operations fail without faults", async () => {
+  it("has no verdict if its client crashes, and a gap if operations fail without faults", async () => {
     const text = app({ roles: { db: { image: "db:1", entrypoint: ["sh", "-c"], args: [server] } } });
     const scenario = { app: "./a.app.ts", workload, clients: 1 };
     write("a.app.ts", text.replace("const [data]", 'setTimeout(() => { throw new Error("my own"); }); const [data]'));

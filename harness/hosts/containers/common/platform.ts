@@ -70,7 +70,7 @@ export interface ContainerRun extends Orchestrator {
   onReady?(): void;
   /** After the heal: waits for the hooks that faults have delayed. */
   finishHooks?(cluster: Pick<Cluster, "nowUs" | "runWhile" | "stop">, settleUs: number, isExcused: boolean): void;
-  /** Called after the final requests. It may add warnings. */
+  /** Called after the final requests. It may record observations. */
   onEnd?(): void;
   /** The mounts of a node that are not simply folders of its own disk. */
   foreignMountsOf?(node: NodeId): ForeignMount[];

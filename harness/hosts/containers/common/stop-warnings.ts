@@ -1,12 +1,12 @@
 /** Warns of a hook that fails and of a stop that ends in a kill. Both are easy to miss, because the platform just goes on. */
 
 import { formatUs } from "../../../text/units.ts";
-import { remark } from "../../machine/activity.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 
 /** The subject comes first, so that reports can list all nodes with the same warning in one line. */
 function warn({ id, mask }: ProcessHost, predicate: string, example?: string): void {
-  remark("warning", `${id} ${predicate}`, 1, { item: id, ...(example && { example: mask?.(example) ?? example }) });
+  recordObservation("unclean-stop", `${id} ${predicate}`, { item: id, ...(example && { example: mask?.(example) ?? example }) });
 }
 
 /** `hook`: such as "preStop hook of the container db". `problem`: how it has ended. */

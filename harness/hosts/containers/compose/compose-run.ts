@@ -5,7 +5,6 @@ import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { ExecutableProcess } from "../../executables/process.ts";
 import type { Condition } from "../../images/compose/model.ts";
-import { remark } from "../../machine/activity.ts";
 import type { ContainerControl } from "../../machine/containers.ts";
 import { Files } from "../../machine/disk/files.ts";
 import type { Image, StoredFiles } from "../../machine/disk/image.ts";
@@ -14,6 +13,7 @@ import { MountedFiles } from "../../machine/disk/mounted-files.ts";
 import { Divergence } from "../../machine/disk/stored.ts";
 import { hashOfFolders } from "../../machine/disk/tree-hash.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { Exit, ProcessHost } from "../../machine/process.ts";
 import type { ContainerMount } from "../../syscalls/container.ts";
 import type { Locks } from "../../syscalls/files/locks.ts";
@@ -138,7 +138,7 @@ export class ComposeRun implements ContainerRun {
         if (latest === undefined || latest.process !== running) return false;
         const stop = new OrderlyStop(latest.process, latest.host, spec, order, this.view);
         stateOf().stop = stop;
-        return stop.begin();
+        return stop.begin(stateOf().isRebooting === true);
       },
       afterStop: (host) => {
         this.exchange.onStop(spec.node, false);
@@ -178,7 +178,7 @@ export class ComposeRun implements ContainerRun {
   /** By now the jobs have finished, and the servers have written their data. */
   onEnd(): void {
     const lasting = [...this.nodes.values()].filter(({ done, startedUs }) => done.size === 0 && startedUs !== undefined);
-    for (const text of platformWarnings(lasting)) remark("warning", text, 0);
+    for (const text of platformWarnings(lasting)) recordObservation("platform-advice", text, { times: 0 });
   }
 
   /** Whether the node is a container that has yet to start for the first time. */
@@ -245,7 +245,7 @@ export class ComposeRun implements ContainerRun {
     }
     if (cluster.stop !== undefined) return;
     for (const { spec } of unfinished())
-      remark("warning", `the post_start hooks of ${spec.node} had not succeeded when the run ended`);
+      recordObservation("unclean-stop", `the post_start hooks of ${spec.node} had not succeeded when the run ended`);
   }
 
   /** A job may delete the data that it has prepared, so it runs again only with another image or command. */
@@ -354,10 +354,10 @@ export class ComposeRun implements ContainerRun {
     const names = [...new Set(states.map((state, i) => state?.spec.name ?? rivals[i]))].join(", ");
     const problem = `the role ${host.ctx.role} writes to the shared volume ${target}, on which power cuts and disk faults are not tested`;
     const sentence = `${problem}, because ${names} may write to it too; to test them, list the other services under \`compose.unharmed\``;
-    if (rivals.length === 0) remark("warning", problem, 1, { sparesVolume: true });
+    if (rivals.length === 0) recordObservation("platform-difference", problem, { sparesVolume: true });
     else if (states.every((state) => state !== undefined && this.isDone(state.spec)) && host.tcp.ports.length > 0)
       host.escaped(new CannotHostError(sentence));
-    else remark("warning", sentence, 1, { sparesVolume: true });
+    else recordObservation("platform-difference", sentence, { sparesVolume: true });
   }
 
   private hasReached(node: NodeId, condition: Condition): boolean {
@@ -389,10 +389,10 @@ export class ComposeRun implements ContainerRun {
     const waitUs = testsService && isRepeated(spec, true) ? workerGraceUs : graceUs;
     if (!isSettled && this.view.nowUs() < startedUs + waitUs) return "is neither listening nor finished";
     if (health.state === "unhealthy")
-      remark("warning", `${spec.node} was unhealthy at the start: its health check ${health.problem}`);
+      recordObservation("platform-advice", `${spec.node} was unhealthy at the start: its health check ${health.problem}`);
     if (!isSettled && !testsService)
-      remark(
-        "warning",
+      recordObservation(
+        "platform-advice",
         `the start has waited ${graceUs / 1e6} s for ${spec.node} to listen or end; if it never does, list it under \`compose.unharmed\`, and define \`ready\``,
       );
     return undefined;

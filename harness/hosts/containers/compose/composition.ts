@@ -2,10 +2,10 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { dirname, posix, relative, resolve } from "node:path";
+import type { Observation } from "../../../observations/observation.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { ComposeSettings } from "../../../scenario/servers/compose.ts";
 import { credentialsInSecret } from "../../../text/credentials.ts";
-import { warning } from "../../../text/notes.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import type { ContainerTraits } from "../../../worlds/world.ts";
 import { templatesFolder } from "../../apps/commands/catalog.ts";
@@ -60,7 +60,7 @@ export class Composition implements Platform {
   readonly auxiliary: readonly NodeId[];
   readonly secrets: Variables[];
   readonly publicNames: readonly string[];
-  readonly notes = new Set<string>();
+  readonly observations: Observation[] = [];
   private readonly file: SharedFile;
   private readonly instances: readonly Instance[];
   private readonly binds: BindMounts;
@@ -177,8 +177,10 @@ export class Composition implements Platform {
       tree.put(target, { ...plainDirectory, ...owner });
     }
     if (real === undefined && !this.ignored.includes(path)) {
-      const note = `the bind mount ${relative(process.cwd(), path)} does not exist, so nothing is copied to ${target}`;
-      this.notes.add(isReadOnly || tree.get(target)?.kind === "file" ? warning(note) : note);
+      const text = `the bind mount ${relative(process.cwd(), path)} does not exist, so nothing is copied to ${target}`;
+      // A folder that the service only writes to is usually missing at first.
+      const isInput = isReadOnly || tree.get(target)?.kind === "file";
+      this.observations.push({ code: isInput ? "platform-difference" : "platform-advice", text });
     }
     return { target, isReadOnly, source: tree.get(target)?.kind === "directory" ? path : undefined };
   }

@@ -76,10 +76,11 @@ export class OrderlyStop {
     this.deadlineUs = view.graceEndsUs(host.id) ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Returns false if the container has to be killed now. */
-  begin(): boolean {
+  /** Returns false if the container has to be killed now. Only Compose runs hooks, and at a reboot the engine stops the container by itself. */
+  begin(isReboot: boolean): boolean {
     if (this.spec.preStop.length === 0) return this.process.terminate();
-    this.runHook(0);
+    if (isReboot) this.beginGrace();
+    else this.runHook(0);
     return true;
   }
 

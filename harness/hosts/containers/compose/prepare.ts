@@ -2,8 +2,9 @@
 
 import { createHash } from "node:crypto";
 import { dirname, resolve } from "node:path";
+import type { Observation } from "../../../observations/observation.ts";
 import type { ComposeSettings } from "../../../scenario/servers/compose.ts";
-import { notTested, warning } from "../../../text/notes.ts";
+import { notTested } from "../../../text/notes.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { HostedNativeRole } from "../../apps/hosted-app.ts";
@@ -20,7 +21,7 @@ import { containerRole, type PreparedContainers, portableImages } from "../commo
 import { Composition, composeFileOf } from "./composition.ts";
 import { kindsOf } from "./exclusions.ts";
 import { reportServices } from "./inputs.ts";
-import { restartPolicyWarnings } from "./restart-policy.ts";
+import { restartPolicyProblem } from "./restart-policy.ts";
 
 function checkServices(where: string, names: readonly string[], { services }: Project): void {
   const unknown = names.find((name) => !Object.hasOwn(services, name));
@@ -60,21 +61,30 @@ function rolesOf(project: Project, declared: App["roles"], unharmed: readonly st
   return groups.map(([name, names]) => ({ ...containerRole, name, names, nodes: names.length }));
 }
 
-export function notesOf({ project, unset }: ComposeFile, { ignore = [] }: ComposeSettings): string[] {
+export function notesOf({ project }: ComposeFile, { ignore = [] }: ComposeSettings): string[] {
   const services = Object.values(project.services);
   const limits = [...new Set(services.flatMap(limitsOf))];
   const inert = settingsWithoutEffect(project);
   const networks = new Set(services.map((service) => Object.keys(service.networks).join()));
   const notes: string[] = [];
-  if (unset.length > 0)
-    notes.push(warning(`the compose file uses ${unset.join(", ")} without a value; set each under \`compose.variables\``));
   if (limits.length > 0) notes.push(notTested(`limits of resources (${limits.join(", ")}), which are not simulated`));
   if (inert.length > 0) notes.push(notTested(`settings that have no effect in the simulation (${inert.join(", ")})`));
   if (ignore.length > 0) notes.push(notTested(`what \`compose.ignore\` lists: ${ignore.join(", ")}`));
-  for (const [name, service] of Object.entries(project.services)) notes.push(...restartPolicyWarnings(name, service));
   if (networks.size > 1)
     notes.push(notTested("the separation of networks, which only affects names: every service can reach every address"));
   return notes;
+}
+
+function unsetVariablesOf({ unset }: ComposeFile): Observation[] {
+  const text = `the compose file uses ${unset.join(", ")} without a value; set each under \`compose.variables\``;
+  return unset.length === 0 ? [] : [{ code: "platform-difference", text }];
+}
+
+function checkRestartPolicies({ services }: Project): void {
+  for (const [name, service] of Object.entries(services)) {
+    const problem = restartPolicyProblem(name, service);
+    if (problem !== undefined) throw new ImageError(problem);
+  }
 }
 
 function checkComposition({ specs, unharmed }: Composition, { roles }: App): void {
@@ -105,6 +115,7 @@ export async function prepareCompose(
     if (file.missing !== undefined) return skipped(`${settings.file[0]}: ${file.missing}`);
     checkServices("`unharmed`", settings.unharmed ?? [], project);
     checkServices("`rolling`", settings.rolling ?? [], project);
+    checkRestartPolicies(project);
     if (archives === undefined) return { roles: rolesOf(project, app.roles, []), notes: [] };
     const { usedImages, ...found } = await portableImages(wantedImagesOf(project), archives, mask);
     const images = Object.fromEntries(Object.keys(project.services).map((name, i) => [name, found.images[i]!]));
@@ -117,13 +128,19 @@ export async function prepareCompose(
     const notes = [
       `the roles of the compose file are ${described.join(", ")}${spared}`,
       ...(limited === "" ? [] : [`because of their label, these services get only some kinds of faults: ${limited}`]),
-      ...composition.notes,
-      ...found.notes,
       ...notesOf(file, settings),
     ];
     const text = mask(JSON.stringify(project.services).replaceAll(dirname(resolve(settings.file[0]!)), ""));
     const hash = createHash("sha256").update(text).digest("hex");
-    return { platform: { settings: { compose: settings }, images, hash }, roles, notes: notes.map(mask), usedImages };
+    const observed = [...composition.observations, ...found.observations, ...unsetVariablesOf(file)];
+    const observations = observed.map((one) => ({ ...one, text: mask(one.text) }));
+    return {
+      platform: { settings: { compose: settings }, images, hash },
+      roles,
+      notes: notes.map(mask),
+      observations,
+      usedImages,
+    };
   } catch (error) {
     if (error instanceof NotInstalledError && settings.install !== undefined)
       return skipped(

@@ -10,7 +10,7 @@ import { leftDownByReboot } from "../../apps/lifetime/restarts.ts";
 import type { Service } from "../../images/compose/model.ts";
 import { shellFiles, writeArchive } from "../../images/testing/build.ts";
 import { composeProject, report, script } from "../common/testing/compose-project.ts";
-import { restartPolicyOf, restartPolicyWarnings } from "./restart-policy.ts";
+import { restartPolicyOf, restartPolicyProblem } from "./restart-policy.ts";
 
 const { folder, write, describe: describeProject, seedquake } = composeProject();
 
@@ -128,7 +128,7 @@ describe("a real Docker engine", () => {
   ])("gets the same policy from %j", async (keys) => {
     const service = keys as unknown as Service;
     const created = compose({ name: "policy", services: { a: script("true", keys) } }, "create", "--force-recreate");
-    if (restartPolicyWarnings("a", service).length > 0) return expect(created).rejects.toThrow("maximum retry count");
+    if (restartPolicyProblem("a", service) !== undefined) return expect(created).rejects.toThrow("maximum retry count");
     await created;
     const real = JSON.parse(await engine.docker("inspect", "--format", "{{json .HostConfig.RestartPolicy}}", "policy-a-1"));
     const { after, maxRestarts = 0 } = restartPolicyOf(service);

@@ -20,12 +20,29 @@ it("leaves a service without a policy down, and passes the same counterexample o
   expect(said).toContain("seed 1 disrupts db, seed 2 disrupts web and the host");
   expect(said).toMatch(/the host reboots +never/);
   expect(said).toContain("db was not started after the reboot of its host, because it has no `restart` policy");
-  expect(said).toContain("warning: db has no restart policy, although web has one");
+  expect(said).toContain("note: db has no restart policy, although web has one");
 
   write("compose.yaml", JSON.stringify({ name: "test", ...stack("unless-stopped") }));
   expect(read("reports/s-2/counterexample.yaml")).toContain("reboot:");
   const replayed = await seedquake("replay reports/s-2/counterexample.yaml");
   expect(replayed.said).toMatch(/^valid: nothing was violated/);
+});
+
+it("runs no pre_stop hook, which only Compose's commands do", async () => {
+  describe(
+    { services: { web: db({ restart: "always", pre_stop: [{ command: ["false"] }] }) } },
+    { ...ofService, faults: [{ reboot: "all", at: "2s", for: "500ms" }] },
+  );
+  const { status, said } = await seedquake();
+  expect(status, said).toBe(0);
+  expect(said).not.toContain("pre_stop");
+});
+
+it("refuses a restart policy that Docker would refuse", async () => {
+  describe({ services: { web: db({ deploy: { restart_policy: { condition: "any", max_attempts: 2 } } }) } }, ofService);
+  const { status, said } = await seedquake();
+  expect(status, said).toBe(2);
+  expect(said).toContain("Docker would refuse to create web");
 });
 
 it("leaves a worker down that has no port, and ends at its stop signal before its child", async () => {

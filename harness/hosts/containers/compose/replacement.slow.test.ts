@@ -55,11 +55,11 @@ it("warns of a hook that fails or hangs, and of a process that ignores its stop 
   describe({ services }, { faults: [{ terminate: Object.keys(services).slice(1), at: "3s", for: "1s" }] });
   const { said } = await seedquake();
   expect(said).toContain(
-    "warning: deaf had to be killed after the grace period of 10s: process 1 (sh) ignored SIGTERM, which never reached nc",
+    "not tested: deaf had to be killed after the grace period of 10s: process 1 (sh) ignored SIGTERM, which never reached nc",
   );
-  expect(said).toContain("warning: failing ran the pre_stop hook false, which failed");
-  expect(said).toContain("warning: hanging ran the pre_stop hook, which failed");
-  expect(said).toContain("3 warnings");
+  expect(said).toContain("not tested: failing ran the pre_stop hook false, which failed");
+  expect(said).toContain("not tested: hanging ran the pre_stop hook, which failed");
+  expect(said).not.toContain("orderly ran");
 });
 
 it("gives a new container a new host name unless one is set, and forgets the old one", async () => {

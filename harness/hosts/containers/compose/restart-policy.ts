@@ -1,6 +1,5 @@
 /** Reads when Docker restarts the container of a service. */
 
-import { warning } from "../../../text/notes.ts";
 import type { Service } from "../../images/compose/model.ts";
 import type { RestartPolicy } from "../../machine/containers.ts";
 
@@ -33,8 +32,8 @@ export function restartPolicyOf({ restart, deploy }: Pick<Service, "restart" | "
 }
 
 /** Docker's engine refuses a limit on the restarts with any other condition than `on-failure`. Swarm accepts it. */
-export function restartPolicyWarnings(name: string, { deploy }: Service): string[] {
+export function restartPolicyProblem(name: string, { deploy }: Service): string | undefined {
   const { condition, max_attempts: attempts = 0 } = deploy?.restart_policy ?? {};
-  if (attempts === 0 || condition === "on-failure") return [];
-  return [warning(`Docker would refuse to create ${name}, whose \`max_attempts\` needs \`condition: on-failure\``)];
+  if (attempts === 0 || condition === "on-failure") return undefined;
+  return `Docker would refuse to create ${name}, whose \`max_attempts\` needs \`condition: on-failure\`; set that condition, or remove the limit`;
 }

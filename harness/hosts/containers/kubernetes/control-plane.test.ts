@@ -41,14 +41,18 @@ describe("OrderedReady", () => {
     expect(obstacleOf(cluster.wait(1), "db-1")).toContain("db-0");
   });
 
-  it("does not wait for a pod that stays away, and warns of that", () => {
+  it.each([true, false])("does not wait for a pod that stays away, which is a failure unless it returns (%s)", (returns) => {
     const cluster = clusterOf().startAll().remove("db-0").remove("db-1");
     cluster.away.add("db-0");
-    const { observations } = withObservations(() => {
+    const { observations = [] } = withObservations(() => {
       expect(obstacleOf(cluster, "db-1")).toBeUndefined();
+      if (returns) cluster.startAll();
+      cluster.plane.onEnd();
       return {} as Recording;
     });
-    expect(observations).toMatchObject([{ text: expect.stringContaining("an operator steps in") }]);
+    expect(observations).toMatchObject(
+      returns ? [] : [{ code: "blocked-pod", place: "db", example: "db-1 would wait for db-0" }],
+    );
   });
 });
 

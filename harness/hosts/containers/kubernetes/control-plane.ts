@@ -2,8 +2,8 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { JobState } from "../../../sim/servers/orchestrator.ts";
-import { remark } from "../../machine/activity.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { ContainerRun, RunView } from "../common/platform.ts";
 import { jobPodsOnlyIn } from "./alignment.ts";
 import { WorkloadControllers } from "./controllers/controllers.ts";
@@ -43,6 +43,8 @@ export class ControlPlane implements ContainerRun {
   /** The pods that have been ready, have completed, or are standbys. */
   private readonly started = new Set<NodeId>();
   private readonly standbys = new Set<NodeId>();
+  /** The pods that the test has created although Kubernetes would wait for lower ones, which stay away. */
+  private readonly blocked = new Map<NodeId, { readonly by: readonly NodeId[]; readonly atUs: number }>();
   /** By pod, in µs. */
   private readonly runningSinceUs = new Map<NodeId, number>();
 
@@ -132,12 +134,22 @@ export class ControlPlane implements ContainerRun {
     const unavailable = lower.flatMap((pod) => (this.isAvailable(this.slotOf(pod.node)) ? [] : pod.node));
     const awaited = unavailable.find((other) => !this.view.staysAway(other));
     if (awaited !== undefined) return `with OrderedReady, its StatefulSet waits until ${awaited} is ready`;
-    if (unavailable.length > 0)
-      remark(
-        "warning",
-        `with OrderedReady, ${workload.name} replaces no pod while one with a lower ordinal stays down; the test assumed that an operator steps in`,
-      );
+    if (unavailable.length > 0 && !this.blocked.has(node)) this.blocked.set(node, { by: unavailable, atUs: this.view.nowUs() });
     return undefined;
+  }
+
+  /** A damaged pod need not recover, but may. So only the end of the run shows whether Kubernetes would have waited for ever. */
+  onEnd(): void {
+    for (const [node, { by, atUs }] of this.blocked) {
+      const lower = by.find((other) => this.view.staysAway(other) && this.slotOf(other).readySinceUs === undefined);
+      if (lower === undefined || this.view.staysAway(node)) continue;
+      const { name } = this.slotOf(node).workload;
+      recordObservation(
+        "blocked-pod",
+        `with OrderedReady, ${name} replaces no pod while one with a lower ordinal stays down, until an operator steps in; set \`podManagementPolicy: Parallel\``,
+        { place: name, atUs, example: `${node} would wait for ${lower}` },
+      );
+    }
   }
 
   private isStartOver(slot: PodSlot): boolean {
@@ -158,8 +170,8 @@ export class ControlPlane implements ContainerRun {
     const limitMs = standbyMs + probeDelayOf({ ...workload, isOrdered: false });
     if (view.nowUs() < runningSinceUs.get(node)! + 1_000 * limitMs) return false;
     const stall = workload.strategy.kind === "ordinal" ? "; on a cluster, a rolling update would stop at such a pod" : "";
-    remark(
-      "warning",
+    recordObservation(
+      "platform-difference",
       `${node} stays unready even without faults, so the test does not require all pods of ${workload.name} to be ready${stall}`,
     );
     this.standbys.add(node);

@@ -95,7 +95,7 @@ it("starts the other pods only after the Job of a pre-install hook has succeeded
   expect(said).not.toContain("the pod has started");
 });
 
-it("has no verdict on a failure after a connection to the API", { tags: "gate" }, async () => {
+it("has no verdict after a connection to the API", { tags: "gate" }, async () => {
   const lines = `sleep 5; nc kubernetes.default $KUBERNETES_SERVICE_PORT || ${report("no peers")}`;
   const { status, said } = await run([testPod({ containers: [container("test", lines)] })]);
   expect(said).toContain("a has connected to the Kubernetes API");
@@ -117,7 +117,7 @@ it("has mount points, and warns of a failed hook and of an ignored stop signal",
     object("ConfigMap", "settings", { data: { motd: "hello" } }),
   ];
   const { said } = await run(objects, [{ recreate: "b", at: "3s", for: "1s" }]);
-  expect(said).toContain("warning: b ran the preStop hook of the container db, which failed");
+  expect(said).toContain("not tested: b ran the preStop hook of the container db, which failed");
   expect(said).toContain("in the container db, process 1 (sh) ignored SIGTERM, which never reached nc");
 });
 

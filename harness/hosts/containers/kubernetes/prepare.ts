@@ -1,7 +1,8 @@
 /** Checks an app's manifests, unpacks their images, and describes their roles. */
 
+import type { Observation } from "../../../observations/observation.ts";
 import { type KubernetesSettings, mainPathOf } from "../../../scenario/servers/kubernetes.ts";
-import { notTested, warning } from "../../../text/notes.ts";
+import { notTested } from "../../../text/notes.ts";
 import { Secrets, withNames } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { HostedNativeRole } from "../../apps/hosted-app.ts";
@@ -64,8 +65,8 @@ function checkContainers({ manifests, images, addressing }: PodPlatform): void {
 }
 
 /** A simulated claim is empty and open to all, like those of the provisioners for local folders. */
-function claimNotesOf({ manifests, images, addressing }: PodPlatform): string[] {
-  const unowned: string[] = [];
+function claimGapsOf({ manifests, images, addressing }: PodPlatform): { notes: string[]; observations: Observation[] } {
+  const observations: Observation[] = [];
   let hasClaims = false;
   for (const workload of manifests.workloads) {
     const pod = workload.pods[0]!;
@@ -76,13 +77,11 @@ function claimNotesOf({ manifests, images, addressing }: PodPlatform): string[] 
     if (writers.length === 0) continue;
     hasClaims = true;
     const hasRoot = writers.some((container) => images.startupOf(pod, container, identity).credentials.uid[0] === 0);
-    if (pod.fsGroup === undefined && !hasRoot) unowned.push(workload.name);
+    if (pod.fsGroup !== undefined || hasRoot) continue;
+    const text = `on block storage only root may write to a new claim, and ${workload.name} runs as another user without \`fsGroup\`; the test let it write`;
+    observations.push({ code: "unowned-claim", text, place: workload.name });
   }
-  const problem = `on block storage only root may write to a new claim, and ${unowned.join(", ")} runs as another user without \`fsGroup\``;
-  return [
-    ...(unowned.length > 0 ? [warning(`${problem}; the test let it write`)] : []),
-    ...(hasClaims ? [notTested("a new claim with a lost+found folder")] : []),
-  ];
+  return { notes: hasClaims ? [notTested("a new claim with a lost+found folder")] : [], observations };
 }
 
 function notesOf({ services, notes }: Manifests, roles: readonly HostedNativeRole[]): string[] {
@@ -122,9 +121,16 @@ export async function prepareKubernetes(
     const platform = new PodPlatform(settings, images);
     checkContainers(platform);
     const names = roles.flatMap((role) => [role.name, ...(role.names ?? [])]);
-    const masked = [...notesOf(manifests, roles), ...claimNotesOf(platform), ...found.notes].map(mask);
-    const notes = masked.map((note) => withNames(note, names, mask));
-    return { platform: { settings: { kubernetes: settings }, images, hash: manifests.hash }, roles, notes, usedImages };
+    const masked = (text: string): string => withNames(mask(text), names, mask);
+    const claims = claimGapsOf(platform);
+    const observations = [...manifests.observations, ...claims.observations, ...found.observations];
+    return {
+      platform: { settings: { kubernetes: settings }, images, hash: manifests.hash },
+      roles,
+      notes: [...notesOf(manifests, roles), ...claims.notes].map(masked),
+      observations: observations.map((one) => ({ ...one, text: masked(one.text) })),
+      usedImages,
+    };
   } catch (error) {
     if (!(error instanceof NotInstalledError) || settings.install === undefined)
       throw error instanceof ImageError ? new ImageError(mask(error.message)) : error;

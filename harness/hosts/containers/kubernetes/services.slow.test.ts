@@ -48,6 +48,23 @@ it("changes the owner and the mode of a volume, and applies fsGroup again in the
   expect(status, said).toBe(0);
 });
 
+it.each([
+  [3, {}, []],
+  [0, { fsGroup: 5 }, []],
+  [0, {}, [{ code: "unowned-claim", at: "web" }]],
+])("exits with %i for a claim of a user other than root, with %j and allow: %j", async (expected, group, allow) => {
+  const volumes = [
+    { name: "claim", persistentVolumeClaim: { claimName: "data" } },
+    { name: "tmp", emptyDir: {} },
+  ];
+  const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+  const pod = { volumes, securityContext: { runAsUser: 5, ...group } };
+  const scenario = { supports: undefined, faults: [], runs: 2, ...(allow.length > 0 && { allow }) };
+  const { status, said } = await rollOut("true", { volumeMounts, readinessProbe }, pod, scenario);
+  expect(status, said).toBe(expected);
+  expect(said.includes("allow: [{ code: unowned-claim, at: web }]")).toBe(expected === 3);
+});
+
 it("syncs an unchanged file quickly", async () => {
   const lines = `echo >/tmp/a; began=$(date +%s); busybox sync $(busybox yes /tmp/a | busybox head -n 1500)
     test $(date +%s) -le $((began + 1)) || { echo slow syncs; exit 1; }`;

@@ -1,7 +1,7 @@
 /** The rollout of one workload. It carries out what `strategies.ts` decides. */
 
 import type { RolloutRequest } from "../../../../sim/servers/orchestrator.ts";
-import { remark } from "../../../machine/activity.ts";
+import { recordObservation } from "../../../machine/observed.ts";
 import type { RunView } from "../../common/platform.ts";
 import type { Strategy, Workload } from "../manifests/model.ts";
 import type { Endpoints } from "../network/endpoints.ts";
@@ -124,8 +124,8 @@ function feasibleStrategyOf({ strategy, name }: Workload, slots: readonly PodSlo
   if (strategy.kind !== "rolling") return strategy;
   const exclusive = slots.map((slot) => slot.exclusiveResource).find(Boolean);
   if (exclusive === undefined) return strategy;
-  remark(
-    "warning",
+  recordObservation(
+    "platform-difference",
     `Kubernetes creates a new pod of ${name} while the old one runs; the test stopped the old one first, because it has ${exclusive}`,
   );
   return { kind: "ordinal", partition: 0 };

@@ -1,7 +1,7 @@
 /** Runs one probe of one started container, as the kubelet's `prober/worker.go` does. It only publishes results. */
 
-import { remark } from "../../../machine/activity.ts";
 import type { EventLoop, Task } from "../../../machine/loop.ts";
+import { recordObservation } from "../../../machine/observed.ts";
 import type { Probe } from "../manifests/model.ts";
 import type { Outcome } from "./requests.ts";
 
@@ -56,7 +56,7 @@ export class Prober {
       this.problem = outcome.problem;
       this.schedule(beganMs + 1);
       if (outcome.isVoid === true) {
-        remark("warning", `a probe has no effect, as on Kubernetes: ${outcome.problem}`);
+        recordObservation("platform-advice", `a probe has no effect, as on Kubernetes: ${outcome.problem}`);
         return;
       }
       const isOk = outcome.problem === undefined;

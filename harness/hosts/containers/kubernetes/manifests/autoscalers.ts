@@ -1,7 +1,7 @@
 /** A HorizontalPodAutoscaler scales its target up to `minReplicas` at once, even without metrics. Nothing else of it is simulated. */
 
 import { z } from "zod";
-import { warning } from "../../../../text/notes.ts";
+import type { Observation } from "../../../../observations/observation.ts";
 import type { Written } from "./documents.ts";
 import { errorOf, titleOf, valueAt } from "./problems.ts";
 import { maxReplicas } from "./schema.ts";
@@ -17,7 +17,7 @@ export interface Scaling {
   /** Each target has gained so many pods. */
   readonly gains: ReadonlyMap<Written, number>;
   /** They name the targets that keep their `replicas`. */
-  readonly warnings: readonly string[];
+  readonly observations: readonly Observation[];
 }
 
 /** Returns why the simulation cannot have so many pods of the target, if it cannot. */
@@ -32,7 +32,7 @@ function whyUnscalable({ data }: Written, pods: number): string | undefined {
 export function scaleUp(autoscalers: readonly Written[], objects: readonly Written[], namespace: string): Scaling {
   const namespaceOf = ({ data }: Written): unknown => valueAt(data, ["metadata", "namespace"]) || namespace;
   const gains = new Map<Written, number>();
-  const warnings: string[] = [];
+  const observations: Observation[] = [];
   for (const written of autoscalers) {
     const { data: fields, error } = autoscaler.safeParse(written.data);
     if (fields === undefined) throw errorOf(written, error.issues[0]!);
@@ -47,13 +47,14 @@ export function scaleUp(autoscalers: readonly Written[], objects: readonly Writt
     if (typeof replicas !== "number" || replicas <= 0 || replicas >= minReplicas) continue;
     const obstacle = whyUnscalable(target, minReplicas);
     if (obstacle !== undefined) {
-      warnings.push(
-        warning(`${titleOf(target)} has ${replicas} of the ${minReplicas} pods of its autoscaler, because ${obstacle}`),
-      );
+      observations.push({
+        code: "platform-difference",
+        text: `${titleOf(target)} has ${replicas} of the ${minReplicas} pods of its autoscaler, because ${obstacle}`,
+      });
       continue;
     }
     spec.replicas = minReplicas;
     gains.set(target, (gains.get(target) ?? 0) + minReplicas - replicas);
   }
-  return { gains, warnings };
+  return { gains, observations };
 }

@@ -1,6 +1,7 @@
 /** Where `helm install` on a cluster would differ from the rendering that is tested. */
 
-import { notTested, warning } from "../../../../text/notes.ts";
+import { notTested } from "../../../../text/notes.ts";
+import { ImageError } from "../../../images/error.ts";
 import type { StartFiles } from "../../../machine/disk/image.ts";
 import type { Helm } from "./helm.ts";
 import { isTemplate, unpacked } from "./lookups.ts";
@@ -29,7 +30,8 @@ function schemaNotes(helm: Helm, files: StartFiles): string[] {
   if (!schemas.every(([, bytes]) => isSelfContained(bytes)))
     return [notTested("the values against values.schema.json, which refers to other files or is not JSON")];
   const problem = helm.validate();
-  return problem === undefined ? [] : [warning(`\`helm install\` would refuse these values: ${problem}`)];
+  if (problem === undefined) return [];
+  throw new ImageError(`\`helm install\` would refuse these values: ${problem}; correct them in a file under \`values\``);
 }
 
 /** Without a cluster, Helm knows no kinds, and has versions that Kubernetes no longer serves. */

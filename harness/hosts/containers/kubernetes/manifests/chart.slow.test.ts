@@ -96,10 +96,10 @@ it("gives a packed chart the simulated date, although two renders agree on the r
 it("warns if a chart generates values and Helm does not run in the simulation", () => {
   write("link", `#!/bin/sh\nexec "${findHelm()}" "$@"\n`);
   vi.stubEnv("PATH", dirname(write("bin/helm", `#!/bin/sh\nexec "${folder}/link" "$@"\n`)));
-  expect(read({ chart: chartWith({ a: "1" }) }).notes).toEqual([]);
-  const { notes, variables } = read({ chart: chartWith({ id: "uuidv4" }) });
+  expect(read({ chart: chartWith({ a: "1" }) }).observations).toEqual([]);
+  const { observations, variables } = read({ chart: chartWith({ id: "uuidv4" }) });
   expect(variables["S_ID"]).toHaveLength(36);
-  expect(notes).toEqual([expect.stringMatching(/^warning: .* other runs on another computer/)]);
+  expect(observations).toMatchObject([{ text: expect.stringContaining("other runs on another computer") }]);
 });
 
 it("contacts neither the cluster of a kubeconfig nor the URL in a schema", async () => {
@@ -202,6 +202,6 @@ it("says where an installation on a cluster would differ", () => {
   const chart = chartWith({ a: '.Capabilities.APIVersions.Has "policy/v1beta1"', b: '.Capabilities.APIVersions.Has "apps/v1"' });
   write("--chart/values.schema.json", '{ "required": ["size"] }');
   const capabilities = expect.stringContaining("Has for policy/v1beta1, which");
-  expect(read({ chart }).notes).toEqual([expect.stringMatching(/^warning: .* would refuse these values: .*size/), capabilities]);
+  expect(() => read({ chart })).toThrow(/would refuse these values: .*size/);
   expect(read({ chart, values: [write("v.yaml", "size: 1")] }).notes).toEqual([capabilities]);
 });

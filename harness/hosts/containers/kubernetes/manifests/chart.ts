@@ -5,8 +5,8 @@ import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSyn
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { parseDocument } from "yaml";
+import type { Observation } from "../../../../observations/observation.ts";
 import { credentialsAmong } from "../../../../text/credentials.ts";
-import { warning } from "../../../../text/notes.ts";
 import { Secrets } from "../../../../text/secrets.ts";
 import { cachedSetup } from "../../../apps/executables/setup-cache.ts";
 import { reportPaths } from "../../../common/inputs.ts";
@@ -29,6 +29,7 @@ export interface Rendered {
   /** For an upgrade: another rendering, which differs in the values that the chart generates. */
   readonly other?: string | undefined;
   readonly notes: readonly string[];
+  readonly observations: readonly Observation[];
   /** All values of the files of values, and the defaults of the chart. */
   readonly values: readonly NamedValue[];
 }
@@ -141,7 +142,8 @@ export function renderChart(request: ChartRequest, epochMs: number): Rendered {
   return {
     text,
     other: request.installed && other,
-    notes: isPortable ? notes : [...notes, warning(note)],
+    notes,
+    observations: isPortable ? [] : [{ code: "platform-advice", text: note }],
     values: settings,
   };
 }

@@ -1,5 +1,6 @@
 /** What a set of manifests describes, after every default and reference is resolved. It holds secrets, so it is never written to a file. */
 
+import type { Observation } from "../../../../observations/observation.ts";
 import type { NodeId } from "../../../../protocol.ts";
 import type { Variables } from "../../../../text/secrets.ts";
 
@@ -237,8 +238,9 @@ export interface Manifests {
   readonly secrets: readonly Variables[];
   /** What `connect` may use as ${NAME}. */
   readonly variables: Variables;
-  /** For the reports: what is ignored, and warnings. */
+  /** For the reports: what is ignored. */
   readonly notes: readonly string[];
+  readonly observations: readonly Observation[];
   /** Changes with everything that a run depends on, apart from secret values. */
   readonly hash: string;
 }

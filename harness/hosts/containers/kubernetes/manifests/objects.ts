@@ -1,7 +1,8 @@
 /** Decides which of the written objects an installation creates and the simulation supports, and checks their fields. */
 
+import type { Observation } from "../../../../observations/observation.ts";
 import type { KubernetesSettings } from "../../../../scenario/servers/kubernetes.ts";
-import { notTested, warning } from "../../../../text/notes.ts";
+import { notTested } from "../../../../text/notes.ts";
 import { ImageError } from "../../../images/error.ts";
 import { endsWith, isUnset } from "../../../images/unread-keys.ts";
 import { type Scaling, scaleUp } from "./autoscalers.ts";
@@ -159,8 +160,22 @@ export class Objects {
     return this.ignored.filter(({ title }) => !this.standIns.has(title));
   }
 
-  get notes(): string[] {
+  get observations(): Observation[] {
     const { unused } = this.ignore;
+    const unmatched = `\`ignore\` lists ${unused.join(", ")}, which the manifests do not have`;
+    return [
+      ...this.scaling.observations,
+      ...[...this.gated].map(
+        (field): Observation => ({
+          code: "platform-advice",
+          text: `${field} has no effect, because Kubernetes ${kubernetesVersion} drops it unless the feature gate ${featureGates.get(field)} is on`,
+        }),
+      ),
+      ...(unused.length === 0 ? [] : [{ code: "unmatched-name", text: unmatched } as const]),
+    ];
+  }
+
+  get notes(): string[] {
     const used = [...this.ignore.used].filter((entry) => !this.standIns.has(entry));
     const sentence = (names: Iterable<string>, why: string): string[] =>
       [...names].length === 0 ? [] : [`${[...names].sort().join(", ")} (${why})`];
@@ -174,12 +189,6 @@ export class Objects {
     const scaled = this.all("Deployment", "StatefulSet").filter(({ addedPods }) => addedPods > 0);
     return [
       ...scaled.map(({ name, fields }) => `${name} has ${fields.spec.replicas} pods, the minReplicas of its autoscaler`),
-      ...this.scaling.warnings,
-      ...[...this.gated].map((field) =>
-        warning(
-          `${field} has no effect, because Kubernetes ${kubernetesVersion} drops it unless the feature gate ${featureGates.get(field)} is on`,
-        ),
-      ),
       ...[...this.upgradeHooks].map((title) => `the Helm hook ${title} runs only in an upgrade, which the key \`old\` tests`),
       ...sentence(kept, "its updateStrategy keeps old pods; to replace them, list that field under `ignore`").map((one) =>
         notTested(`a complete rollout of ${one}`),
@@ -189,7 +198,6 @@ export class Objects {
         notTested(`the permanent loss of ${one}`),
       ),
       ...(left.length === 0 ? [] : [notTested(left.join("; "))]),
-      ...(unused.length === 0 ? [] : [warning(`\`ignore\` lists ${unused.join(", ")}, which the manifests do not have`)]),
     ];
   }
 

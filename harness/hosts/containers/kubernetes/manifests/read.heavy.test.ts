@@ -135,7 +135,7 @@ describe("workloads", () => {
     expect(notes.includes("web has 3 pods, the minReplicas of its autoscaler")).toBe(count === 3);
   });
 
-  it("keep their replicas, with a warning, if the pods of an autoscaler would share a claim", () => {
+  it("keep their replicas, with an observation, if the pods of an autoscaler would share a claim", () => {
     const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, minReplicas: 2 };
     const volumes = [{ name: "d", persistentVolumeClaim: { claimName: "d" } }];
     const manifests = read([
@@ -144,12 +144,14 @@ describe("workloads", () => {
       controller("Deployment", "web", {}, podSpec({ volumeMounts: [{ name: "d", mountPath: "/d" }] }, { volumes })),
     ]);
     expect(podsOf(manifests)).toHaveLength(1);
-    expect(manifests.notes.join()).toContain("warning: Deployment/web has 1 of the 2 pods of its autoscaler");
+    expect(manifests.observations[0]!.text).toContain("Deployment/web has 1 of the 2 pods of its autoscaler");
   });
 
   it("lose a field whose feature gate is off", () => {
     const objects = [controller("Deployment", "web", {}, podSpec({ lifecycle: { stopSignal: "SIGQUIT" } }))];
-    expect(read(objects).notes).toEqual([expect.stringMatching(/^warning: lifecycle.stopSignal .* ContainerStopSignals/)]);
+    expect(read(objects).observations).toMatchObject([
+      { text: expect.stringMatching(/^lifecycle.stopSignal .* ContainerStopSignals/) },
+    ]);
   });
 
   it("number the pods of an indexed Job", () => {
@@ -251,10 +253,11 @@ describe("what is not supported", () => {
     expect(() => read(text)).toThrow(
       'm.yaml:65: Cluster/pg is not supported: it is a custom resource, and no operator runs in the simulation. m.yaml:33: `spec.template.spec.hostNetwork` of StatefulSet/db is not supported: each pod has an address of its own. If the test does not depend on them, add ignore: ["Cluster","hostNetwork"] to the settings under `kubernetes`',
     );
-    expect(read(text, { ignore: ["Cluster", "hostNetwork", "typo"] }).notes).toEqual([
+    const { notes, observations } = read(text, { ignore: ["Cluster", "hostNetwork", "typo"] });
+    expect(observations).toEqual([{ code: "unmatched-name", text: "`ignore` lists typo, which the manifests do not have" }]);
+    expect(notes).toEqual([
       "not tested: fsGroup on existing files, resources (without effect in the simulation)",
       "not tested: Cluster, hostNetwork (listed under `ignore`)",
-      "warning: `ignore` lists typo, which the manifests do not have",
     ]);
   });
 

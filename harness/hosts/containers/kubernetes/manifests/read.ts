@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
+import type { Observation } from "../../../../observations/observation.ts";
 import { type KubernetesSettings, withKubernetesPaths } from "../../../../scenario/servers/kubernetes.ts";
 import { defaultEpochMs } from "../../../../sim/node/clock.ts";
 import { notTested } from "../../../../text/notes.ts";
@@ -31,6 +32,7 @@ import { workloadsOf } from "./workloads.ts";
 interface Loaded {
   readonly sources: readonly Source[];
   readonly notes: readonly string[];
+  readonly observations: readonly Observation[];
   /** See Rendered. */
   readonly other?: string | undefined;
   readonly values: readonly NamedValue[];
@@ -46,7 +48,7 @@ function load(
   upgrade?: UpgradeRequest,
 ): Loaded {
   const files = file.flatMap(sourcesAt);
-  if (chart === undefined) return { sources: files, notes: [], values: [] };
+  if (chart === undefined) return { sources: files, notes: [], observations: [], values: [] };
   const { text, ...rest } = renderChart({ chart, values, release, namespace, ...upgrade }, epochMs);
   return { sources: [...files, { name: shownPath(chart), text, isRendered: true }], ...rest };
 }
@@ -117,6 +119,7 @@ export function manifestsIn(
       ...standIns.map((one) => notTested(`the real Secret ${one.name} (pods get ${describeStandIn(one)})`)),
       ...objects.notes,
     ],
+    observations: objects.observations,
     hash: hashOf(objects),
   };
 }
@@ -130,9 +133,9 @@ export function readManifests(
   epochMs: number = defaultEpochMs,
   isFresh = false,
 ): Manifests {
-  const { sources, notes, ...ofChart } = loadOnce(settings, epochMs, isFresh);
+  const { sources, notes, observations, ...ofChart } = loadOnce(settings, epochMs, isFresh);
   const manifests = manifestsIn(sources, settings, ofChart);
-  return { ...manifests, notes: [...notes, ...manifests.notes] };
+  return { ...manifests, notes: [...notes, ...manifests.notes], observations: [...observations, ...manifests.observations] };
 }
 
 /** What `helm upgrade` applies where `old` is installed. @throws ImageError */

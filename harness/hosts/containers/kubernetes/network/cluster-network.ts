@@ -1,8 +1,8 @@
 /** The addresses of one run on Kubernetes: those of pods, and the ClusterIPs, which kube-proxy leads to a pod for each connection. */
 
 import type { NodeId } from "../../../../protocol.ts";
-import { remark } from "../../../machine/activity.ts";
 import { type Addressing, type Caller, type Destination, refusingPort } from "../../../machine/network/addressing.ts";
+import { recordObservation } from "../../../machine/observed.ts";
 import type { ProcessHost } from "../../../machine/process.ts";
 import { recordLimit } from "../../../nodejs/diagnostics/limits.ts";
 import { hashOfName } from "../../../syscalls/tree/volume.ts";
@@ -95,7 +95,7 @@ export class ClusterNetwork extends AddressTable {
 
   private onApiContact({ id }: Caller): void {
     const problem = "has connected to the Kubernetes API, which is not simulated";
-    remark("warning", `a pod ${problem}; the connection was refused`);
+    recordObservation("kubernetes-api", `a pod ${problem}; the connection was refused`);
     recordLimit("the Kubernetes API", {
       matters: () => true,
       sentence: () => `${id} ${problem}; configure it to do without, for example with a static list of peers`,

@@ -4,7 +4,7 @@
  */
 
 import { workPerCallUs } from "../../../apps/executables/launch.ts";
-import { remark } from "../../../machine/activity.ts";
+import { recordObservation } from "../../../machine/observed.ts";
 import type { ProcessHost } from "../../../machine/process.ts";
 import type { RunView } from "../../common/platform.ts";
 import type { ClusterNetwork } from "./cluster-network.ts";
@@ -47,7 +47,7 @@ export class LatePorts {
     const { host, network, view } = this;
     this.awaited.delete(port);
     const problem = `became ready before listening on port ${port}, so a new pod may refuse connections`;
-    remark("warning", `${host.id} ${problem}; add a readiness probe for that port`, 1, { item: host.id });
+    recordObservation("platform-advice", `${host.id} ${problem}; add a readiness probe for that port`, { item: host.id });
     // The first start is no disruption, and must fail no request.
     if (view.isCalm()) return;
     const workUs = Math.min(maxWorkUs, this.calls * workPerCallUs);
