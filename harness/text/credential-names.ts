@@ -19,7 +19,13 @@ const credentialWord = new RegExp(
 const describingEnding = new RegExp(
   `_${oneOf(`FILES? PATH DIR FOLDER UR[LI] ENDPOINT HOST PORT SOCK(?:ET)? NAMES? NAMESPACE REF FIELD HEADER PARAM PREFIX TYPE KIND MODE METHOD
     ALG(?:ORITHM)? ENCRYPTION ENCODING PROVIDER MANAGER STORE BACKEND DRIVER TABLE COLUMN ISSUER AUDIENCE SCOPES? REGION VERSION POLICY USER(?:NAME)?
-    ENABLED? REQUIRED TTL EXPIR\\w+ LIFETIME DURATION TIMEOUT INTERVAL AGE MS SECONDS MINUTES HOURS DAYS LENGTH SIZE LIMIT COUNT ROUNDS COST`)}$`,
+    ENABLED? REQUIRED TTL EXPIR\\w+ LIFETIME DURATION TIMEOUT INTERVAL AGE MS SECONDS MINUTES HOURS DAYS LENGTH SIZE LIMIT COUNT ROUNDS COST
+    STRATEGY FORMAT PATTERN TEMPLATE SUBJECT RATE`)}$`,
+);
+
+/** The setting belongs to a feature that deals with credentials, as PASSWORD_RESET_QUEUE does. */
+const settingOfFeature = new RegExp(
+  `(?:PASSWORD|SECRET|TOKEN|KEY)S?_${oneOf("RESET RECOVERY CHANGE REFRESH RENEWAL ROTATION REVOCATION VALIDATION VERIFICATION CLEANUP CACHE BUCKET")}_`,
 );
 
 /** Limits and switches, the names of Kubernetes objects, the directives of proxies, and other words with such an end. */
@@ -40,7 +46,7 @@ export function variableNameFor(name: string): string {
     .toUpperCase();
 }
 
-/** "key": it ends in that word, as STRIPE_KEY and REDIS_KEY do, so only the value can tell. "data-key": the same, but a credential is unlikely. */
+/** "key": it ends in that word, as STRIPE_KEY and REDIS_KEY do, so only the value can tell. "data-key": a credential is possible, but unlikely. */
 export function kindOfName(name: string): "credential" | "key" | "data-key" | undefined {
   // In capitals, this is the shell's working directory.
   if (name === "pwd" || name === "Pwd") return "credential";
@@ -49,7 +55,9 @@ export function kindOfName(name: string): "credential" | "key" | "data-key" | un
     "",
   );
   if (otherThing.test(plain)) return undefined;
-  if (credentialEnding.test(plain) || (credentialWord.test(plain) && !describingEnding.test(plain))) return "credential";
+  if (credentialEnding.test(plain)) return "credential";
+  if (credentialWord.test(plain) && !describingEnding.test(plain))
+    return settingOfFeature.test(plain) && !/KEYS?$/.test(plain) ? "data-key" : "credential";
   if (!/KEYS?$/.test(plain)) return undefined;
   return keyOfData.test(plain) ? "data-key" : "key";
 }

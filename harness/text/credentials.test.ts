@@ -130,3 +130,20 @@ it("finds a Basic login in its header and where code encodes it", () => {
   expect(generatedCredentialsInCode("Buffer.from('admin:plum tree').toString('base64')")).toEqual(found);
   expect(generatedCredentialsInCode("Buffer.from('order:created')")).toEqual([]);
 });
+
+it.each([
+  ["postgres://shop:P@ssw0rd@db:5432/shop?owner=a@b", ["P@ssw0rd"]],
+  ["smtp://me@example.com:plum-tree@mail", ["plum-tree"]],
+  ["postgres://shop:k3x/9q+7w=@db/shop", ["k3x/9q+7w="]],
+  ["redis://:plum-tree@a,redis://:pear-tree@b", ["plum-tree", "pear-tree"]],
+  ["http://api:3000/users/anna@example.com", []],
+  ["git+ssh://git@example.com:shop/tools@main", []],
+])("finds the passwords in %s", (url, passwords) => {
+  expect(credentialsAmong([["ADDRESS", url]]).flatMap(Object.values)).toEqual(passwords);
+});
+
+it("takes the setting of a feature for a credential only if it looks generated", () => {
+  const ordinary = { PASSWORD_RESET_QUEUE: "outgoing-mail", TOKEN_REFRESH_STRATEGY: "rotating", TOKEN_BUCKET_BURST: "1000" };
+  const secret = { PASSWORD_RESET_TOKEN: "marmalade", PASSWORD_DB_ADMIN: "plum-tree", TOKEN_REFRESH_GITHUB: "k3x9q7w2z8" };
+  expect(Object.assign({}, ...credentialsAmong(Object.entries({ ...ordinary, ...secret })))).toEqual(secret);
+});

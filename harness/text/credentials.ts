@@ -27,8 +27,10 @@ const places: readonly RegExp[] = [
   String.raw`\b(?:mysql|mariadb)[\w-]*\s.{0,200}?(?<=\s)-p${value}`,
   // A header.
   String.raw`\bauthorization["']?:\s*["'\x60]?(?:bearer|basic|token)\s+(?<bare>[^\s"'\x60]+)`,
-  // A URL.
-  String.raw`://[^\s:/@]*:(?<bare>[^\s@/]+)@`,
+  // A URL. Its host begins after the last @, so the user and the password may have that sign too.
+  String.raw`://[^\s:/@]*(?:@[\w.-]+)?:(?<bare>[^\s@/]+(?:@[^\s@/?"',]*)*)@`,
+  // A slash in the password makes the URL invalid, so that a program prints it. A port is followed by a slash too.
+  String.raw`://[\w.-]*:(?!\d+[/,;]|[$%{<])(?<bare>[^\s@/"',]*/[^\s@"',]*)@`,
   // A long user without a password is a key, as in the DSN of Sentry.
   String.raw`://(?<bare>[^\s:/@]{16,}):?@`,
   // Go's connection string for MySQL.

@@ -2,6 +2,7 @@
 
 import escapeStringRegexp from "escape-string-regexp";
 import { credentialsIn, isCredential } from "./credentials.ts";
+import { looksGenerated } from "./ordinary-values.ts";
 
 /** A text may be cut in the middle of a value, so a beginning or end of this length counts as the value. */
 export const shortestPart = 12;
@@ -72,10 +73,21 @@ export interface SecretPart {
   readonly isCredential: boolean;
 }
 
-/** The value itself, the password in a URL, and the lines of a PEM key. */
+/**
+ * The parts into which a program splits a credential: the items of a list, and the password of "user:password" or "user/password". In a phrase or
+ * a document, only generated parts count, since its other words would garble a report.
+ */
+function itemsOf(value: string): string[] {
+  const isList = /^[^\s"'{]+(?:, [^\s"'{]+)*$/.test(value);
+  const items = value.split(/[\s,;|"'[\]]+/).flatMap((item) => [item, item.replace(/^[\w.@-]+(?:[:/]|=(?!=|$))/, "")]);
+  const isSecret = (item: string): boolean => looksGenerated(item) || (isList && item.length >= shortestOther);
+  return [...new Set(items)].filter((item) => item !== value && isSecret(item));
+}
+
+/** The value itself, the password in a URL, the items of a list or a login, and the lines of a PEM key. */
 export function partsOf(name: string, value: string): SecretPart[] {
   if (/^(?:true|false|none|null)$/i.test(value)) return [];
-  const password = /^[a-z][\w+.-]*:\/\/[^:/@]*:(.{4,})@/.exec(value)?.[1];
+  const password = /^[a-z][\w+.-]*:\/\/[^:/@]*(?:@[\w.-]+(?=:[^/]*@))?:(.{4,})@/.exec(value)?.[1];
   // A user without a password is a key, as in the DSN of Sentry, unless it is as short as a name.
   const user = /^[a-z][\w+.-]*:\/\/([^:/@]{16,}):?@/.exec(value)?.[1];
   const isNamed = isCredential(name, value);
@@ -89,6 +101,7 @@ export function partsOf(name: string, value: string): SecretPart[] {
     ...(isNamed || value.length >= shortestOther ? [part("", value, isNamed)] : []),
     ...(password === undefined ? [] : [part(".password", password)]),
     ...(user === undefined ? [] : [part(".user", user)]),
+    ...(isNamed && !/\n|^\w+:\/\/|-----/.test(value) ? itemsOf(value).map((item, i) => part(`.item${i + 1}`, item)) : []),
     ...lines.flatMap((line, i) => (line.length >= shortestPart ? part(`.line${i + 1}`, line, isNamed) : [])),
   ].flatMap(withPieces);
 }

@@ -203,3 +203,21 @@ it("masks a printed value under any name of a credential, and a well-known kind 
   const data = "{ key: 'k3x9q7w2z8v4', cacheKey: 'k3x9q7w2z8v4', fencingToken: 1700000000123, storageKey: 'totalsByUserId' }";
   expect(mask(data)).toBe(data);
 });
+
+it.each([
+  ["k3x9q7w2z8,plum-tree-house", "k3x9q7w2z8"],
+  ["k3x9q7w2z8, plum-tree-house", "plum-tree-house"],
+  ['["k3x9q7w2z8","v4b6n8m1c5"]', "v4b6n8m1c5"],
+  ["anna:marmalade,ben:plum-tree", "marmalade"],
+  ["neo4j/plum-tree", "plum-tree"],
+])("masks a part that a program splits from the credential %s, and can restore it", (value, part) => {
+  const secrets = new Secrets([{ AUTH: value }]);
+  expect(secrets.mask(`got ${part} from anna`)).toBe("got $AUTH from anna");
+  expect(secrets.refer(part)).toMatch(/^\{\{secret:AUTH\.item\d\}\}$/);
+  expect(secrets.resolve(secrets.refer(part), missing)).toBe(part);
+});
+
+it("does not mask the single words of a phrase or a document", () => {
+  const { mask } = new Secrets([{ PASSPHRASE: "purchase the warehouse", CREDENTIALS: '{"type":"service_account"}' }]);
+  expect(mask("a purchase by a service_account")).toBe("a purchase by a service_account");
+});

@@ -14,7 +14,7 @@ import { checkPlatform, chooseIsolation } from "./isolation.ts";
 import { exitStatusOf, raceSetting } from "./outcome.ts";
 import { readRaceFile, saveRace } from "./race-file.ts";
 import { runTests } from "./run-tests.ts";
-import { RaceSecrets, withSecretValues } from "./secrets.ts";
+import { RaceSecrets, refuseMissing, withSecretValues } from "./secrets.ts";
 import { failingFindings, summaryOf, testName } from "./summary.ts";
 
 /** `flags`: those of `replay`. */
@@ -34,6 +34,7 @@ export async function replayRace(file: string, flags: { readonly out: string; re
   const { race, ...stored } = readRaceFile(file);
   const typed = withSecretValues(stored, file);
   const secrets = new RaceSecrets(typed);
+  secrets.resolveRace(race, (name) => refuseMissing(file, "race", name));
   // A file of an earlier release has the values themselves.
   const invocation = JSON.stringify(stored).includes("{{secret:") ? stored : secrets.stored;
   const consent = await chooseIsolation(invocation);

@@ -13,6 +13,7 @@ import { type Mask, printedSettingsIn, Secrets } from "../../text/secrets.ts";
 import type { SavedRace, SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 import { UsageError } from "../usage.ts";
 import type { Invocation } from "./flags.ts";
+import { testName } from "./summary.ts";
 
 /** Tests may print a new password for each user that they create. */
 const maxPrinted = 100;
@@ -33,6 +34,8 @@ export class RaceSecrets {
   /** The settings that the tests have printed, by their JSON. */
   private readonly printed = new Map<string, Variables>();
   private readonly credentials: Secrets;
+  /** Those to which a race may refer. The title of a test can have any value of an env file. */
+  private readonly referable: readonly Variables[];
 
   /** `invocation` has its real values. */
   constructor(invocation: Invocation) {
@@ -42,7 +45,9 @@ export class RaceSecrets {
     this.variables = [...environmentSecrets(), ...envFiles, ...typed];
     // A typed value may replace a variable of the same name, as a test key replaces the real one. So its reference has a name of its own.
     const renamed = typed.flatMap((one) => Object.entries(one)).map(([name, value]) => ({ [typedName(name)]: value }));
-    this.credentials = new Secrets([...credentialsAround(envFiles), ...renamed]);
+    const credentials = [...credentialsAround(envFiles), ...renamed];
+    this.credentials = new Secrets(credentials);
+    this.referable = [...credentials, ...envFiles];
     this.ofOutput = new Secrets(this.variables, { names: [process.cwd()], hidesTokens: "always" });
     rememberSecrets(this.ofOutput);
     const { refer } = this.credentials;
@@ -67,7 +72,13 @@ export class RaceSecrets {
 
   maskFinding(finding: SuiteFinding): SuiteFinding {
     const masked = withoutSecrets(finding, this.maskingFor(namesIn(finding)));
-    return { ...masked, race: mapTexts(finding.race, this.credentials.refer) };
+    const { race } = finding;
+    // The words of a title or a route are in the source code, so they stay, unless they are a credential.
+    const { test, partner, variation, logTables, dataTables = [] } = race;
+    const others = partner === undefined ? [] : [partner.route, partner.test.file, testName(partner.test)];
+    const names = [...namesIn(finding), testName(test), variation, ...others, ...logTables, ...dataTables];
+    const { refer } = new Secrets(this.referable, { names: names.map(this.credentials.refer) });
+    return { ...masked, race: mapTexts(race, refer) };
   }
 
   maskResult({ findings, ...rest }: SuiteResult): SuiteResult {
@@ -78,20 +89,24 @@ export class RaceSecrets {
     };
   }
 
-  /** A saved race whose test or route has a secret that is not set here is simply not met. */
-  resolveRace(race: SavedRace): SavedRace {
-    return mapTexts(race, (text) => this.credentials.resolve(text, (id) => id));
+  /** `onMissing` gets a reference that has no value here. By default, such a race is simply not met. */
+  resolveRace(race: SavedRace, onMissing = (id: string): string => id): SavedRace {
+    const secrets = new Secrets(this.referable);
+    return mapTexts(race, (text) => secrets.resolve(text, (id) => process.env[id] ?? onMissing(id)));
   }
+}
+
+/** @throws UsageError always */
+export function refuseMissing(file: string, part: "command" | "race", name: string): never {
+  throw new UsageError(
+    `${file}: the ${part} refers to {{secret:${name}}}, which is not set; set ${name} in the environment, or write the value in place of the reference`,
+    "race-file",
+  );
 }
 
 /** The invocation of a race file, with the values to which it refers. @throws UsageError if one of them is not set */
 export function withSecretValues(stored: Invocation, file: string): Invocation {
-  return withVariables(stored, (name) => {
-    throw new UsageError(
-      `${file}: the command refers to {{secret:${name}}}, which is not set; set ${name} in the environment, or write the value in place of the reference`,
-      "race-file",
-    );
-  });
+  return withVariables(stored, (name) => refuseMissing(file, "command", name));
 }
 
 /** Masks output that arrives in pieces. A secret may lie across two of them, so only whole lines pass until `end` is called. */

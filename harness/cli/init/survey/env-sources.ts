@@ -2,10 +2,8 @@
 
 import { parseVariables } from "../../../hosts/common/variables.ts";
 import { namesCredential } from "../../../text/credential-names.ts";
-import { credentialsAmong, type Variables } from "../../../text/credentials.ts";
-import { looksGenerated } from "../../../text/ordinary-values.ts";
 import { type Codebase, isCode } from "./codebase.ts";
-import { placeholderSecret } from "./placeholders.ts";
+import { withStandIns } from "./stand-ins.ts";
 
 export interface Published {
   /** The file that has them. */
@@ -18,7 +16,7 @@ const isPlaceholder = (value: string): boolean =>
   /^(?:<.*>|\[[a-z].*\]|(?:your|enter|insert)[\W_].*|x{3,}|\*+|\.{3})$/i.test(value);
 
 /**
- * An example file is taken whole, but for its keys. Failing that, a committed file such as .env.development, the README or a Compose file gives those values
+ * An example file is taken whole, but for its credentials. Failing that, a committed file such as .env.development, the README or a Compose file gives those values
  * that cannot be secrets. `read`: the variables that the code reads.
  */
 export function findPublished(base: Codebase, read: readonly string[]): Published {
@@ -29,7 +27,8 @@ export function findPublished(base: Codebase, read: readonly string[]): Publishe
     ),
   });
   const example = findExample(base);
-  if (example !== undefined) return from(example, withStandIns(parseVariables(base.text(example), "")), () => true);
+  if (example !== undefined)
+    return { example, given: withStandIns(base, from(example, parseVariables(base.text(example), ""), () => true).given) };
   for (const file of [".env.development", ".env.dev", "development.env", ".development.env", ".env.test"]) {
     const text = base.committedText(file);
     if (text !== undefined) return from(file, parseVariables(text, ""), isPlain);
@@ -45,21 +44,6 @@ export function findPublished(base: Codebase, read: readonly string[]): Publishe
   }
   return { example: undefined, given: {} };
 }
-
-/** An example file may have a real key. Its stand-in has the same length, signs and prefix, which the app may check. */
-function withStandIns(variables: Variables): Variables {
-  const keys = credentialsAmong(Object.entries(variables)).flatMap((one) => Object.values(one));
-  const standIn = (key: string): string =>
-    key.replace(/(?<=^(?:[a-z]{2,6}[_-])*)[a-z]{2,6}[_-]|([A-Za-z\d]+)/g, (part, random?: string) =>
-      random === undefined ? part : "".padEnd(random.length, placeholderSecret),
-    );
-  const hide = (text: string): string =>
-    keys.filter(looksGenerated).reduce((rest, key) => rest.replaceAll(key, () => standIn(key)), text);
-  return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, isPem(value) ? value : hide(value)]));
-}
-
-/** No stand-in could be parsed in its place. */
-const isPem = (value: string): boolean => value.startsWith("-----BEGIN");
 
 /** Numbers, durations, short words and paths, and addresses of the local machine. */
 const isPlain = (name: string, value: string): boolean =>

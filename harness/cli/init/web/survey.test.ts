@@ -1,6 +1,7 @@
 /** What `init` reads from the files of a project, for the layouts that teams use. */
 
 import { execFileSync } from "node:child_process";
+import { createPublicKey, generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -64,13 +65,50 @@ describe("the entry", () => {
 });
 
 describe("the environment", () => {
-  it("has a stand-in of the same form for a key in the example", () => {
-    const example = "STRIPE_SK=sk_live_k3X9q7W2z8v4\nBROKER=amqp://app:k3x9q7w2z8@broker\nJWT_SECRET=change-me";
-    expect(survey(["pg"], { ".env.example": example }).environment.values).toMatchObject({
-      STRIPE_SK: "sk_live_0123456789ab",
-      BROKER: "amqp://app:0123456789@broker",
-      JWT_SECRET: "change-me",
+  const valuesOf = (example: Record<string, string>, files = {}) => {
+    const lines = Object.entries(example).map(([name, value]) => `${name}='${value}'`);
+    return survey(["pg"], { ".env.example": lines.join("\n"), ...files }).environment.values;
+  };
+
+  it("has a stand-in of the same form for each credential in the example", () => {
+    const example = {
+      STRIPE_SK: "sk_live_k3X9q7W2z8v4",
+      BROKER: "amqp://app:marmalade@broker",
+      JWT_SECRET: "plum-tree-house",
+      ADMIN_PASSWORD: "Summer!24",
+      ACCOUNT_CREDENTIALS: '{"type":"service","client_secret":"pear-tree"}',
+    };
+    expect(valuesOf(example)).toMatchObject({
+      STRIPE_SK: "sk_live_a2C4e6A8c1e3",
+      BROKER: "amqp://app:abcdefabc@broker",
+      JWT_SECRET: "abcd-fabc-efabc",
+      ADMIN_PASSWORD: "Abcdef!89",
+      ACCOUNT_CREDENTIALS: '{"type":"service","client_secret":"abcd-fabc"}',
     });
+  });
+
+  it("keeps an ordinary password, and a word by which the code selects something", () => {
+    const example = { MAIL_PASSWORD: "postgres", ADMIN_PIN: "1234", AUTH: "keycloak" };
+    expect(valuesOf(example, { "auth.js": 'if (process.env.AUTH === "keycloak") connect();' })).toMatchObject(example);
+  });
+
+  it.each([
+    ["lines", (pem: string) => pem, (text: string) => text],
+    ["escaped lines", (pem: string) => pem.replaceAll("\n", "\\n"), (text: string) => text.replaceAll("\\n", "\n")],
+    ["base64", btoa, atob],
+  ])("has a new pair of keys in place of one in PEM, written as %s", (_, encode, decode) => {
+    const { privateKey, publicKey } = generateKeyPairSync("ec", {
+      namedCurve: "P-256",
+      privateKeyEncoding: { type: "sec1", format: "pem" },
+      publicKeyEncoding: { type: "spki", format: "pem" },
+    });
+    const example = { JWT_PRIVATE_KEY: encode(privateKey), JWT_PUBLIC_KEY: encode(publicKey) };
+    const values = valuesOf(example);
+    const [own, published] = Object.keys(example).map((name) => createPublicKey(decode(values[name]!)));
+    expect([own!.equals(published!), own!.equals(createPublicKey(publicKey))]).toEqual([true, false]);
+    expect(own!.asymmetricKeyDetails).toEqual({ namedCurve: "prime256v1" });
+    // The app verifies its signatures with that file.
+    expect(valuesOf(example, { "keys/jwt.pub": publicKey })).toMatchObject(example);
   });
 
   it("is the example's, with the addresses of the simulated databases", () => {

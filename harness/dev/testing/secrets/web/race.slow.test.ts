@@ -35,7 +35,7 @@ it("tests that send and store their secrets", async () => {
       await new Promise((done) => server.listen(0, "127.0.0.1", done));
     });
     after(() => (server.closeAllConnections(), server.close(), pool.end()));
-    test("counts a call", async () => {
+    test("counts a call in accounts of " + process.env.TENANT, async () => {
       console.log(secrets.map(forms));
       const url = "http://127.0.0.1:" + server.address().port + "/calls?key=" + secrets[0];
       await fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ secrets }) });
@@ -52,6 +52,10 @@ it("tests that send and store their secrets", async () => {
   const other = watchForLeaks(suite, secrets, { STRIPE_SK, PARTNER_API_KEY, ADMIN_TOKEN: "the-real-token" });
   expect(await other(replay, 2)).toContain("set SEEDQUAKE_ADMIN_TOKEN in the environment");
   await watchForLeaks(suite, secrets, { STRIPE_SK, PARTNER_API_KEY, SEEDQUAKE_ADMIN_TOKEN: ADMIN_TOKEN })(replay, 1);
+  expect(suite.read("scenarios/regressions/POST-calls.race.json")).toContain("a call in accounts of {{secret:TENANT}}");
+  suite.write(".env", "");
+  const withoutTenant = watchForLeaks(suite, secrets, { SEEDQUAKE_ADMIN_TOKEN: ADMIN_TOKEN });
+  expect(await withoutTenant(replay, 2)).toContain("set TENANT in the environment");
 });
 
 it("a command that init copies into an app file", async () => {
