@@ -119,7 +119,7 @@ const knowServers: Readonly<Record<string, string>> = {
     journal/writer kinds queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
     suite tally tested unfinished-runs verdict`,
   report: `cause/faults/steps cause/headline cause/kinds cause/stall/index cause/stall/suspect
-    failure/log failure/story html/logs-part html/model html/run-page html/suite-page page/run page/suite/suite
+    failure/log failure/story html/logs-part html/model html/run-page html/suite-page page/run/views page/suite/suite
     reported-run reporters/console reporters/console-pass reporters/console-tested reporters/markdown
     reporters/summary reporters/summary-schema words/events write`,
 };

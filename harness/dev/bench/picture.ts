@@ -3,7 +3,6 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 
 /** This file runs from dist/harness/dev/bench/. */
@@ -22,7 +21,9 @@ async function screenshot(executablePath: string, file: string): Promise<Buffer>
   const browser = await chromium.launch({ executablePath, args: ["--disable-lcd-text"] });
   try {
     const page = await browser.newPage({ viewport: { width: 1280, height: 816 }, colorScheme: "light" });
-    await page.goto(pathToFileURL(file).href);
+    // A page from a disk would have this machine's path in its command. Playwright itself responds to this request.
+    await page.route("**", (route) => route.fulfill({ path: file }));
+    await page.goto("https://reports.test/report.html");
     await page.locator("#diagram canvas[data-window]").first().waitFor();
     return await page.screenshot();
   } finally {

@@ -14,9 +14,9 @@ import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { register } from "../../workloads/register.ts";
 import { timelineFile } from "../failure/timeline.ts";
 import { pack } from "../html/pack.ts";
+import { storyMessagesOf } from "../html/story-messages.ts";
 import { waitsPart } from "../html/waits-part.ts";
 import { nothingHidden, showsMessage } from "../page/filter.ts";
-import { readAddress, writeAddress } from "../page/ui/address.ts";
 import { viewOf } from "../page/view.ts";
 import { reportedRun } from "../reported-run.ts";
 import { setting } from "../testing/sample.ts";
@@ -59,22 +59,23 @@ it("claims nothing without that evidence", () => {
 
 it("gives the diagram the wait before that write, and the messages of the story", () => {
   const { n } = run.staleWrites!.at(-1)!;
-  const { waits, storyMessages } = waitsPart(run.trace, cause.steps, new Set([n]));
+  const { waits } = waitsPart(run.trace, cause.steps, new Set([n]));
+  const storyMessages = storyMessagesOf(run.trace, cause.steps);
   const { node, atUs, task } = run.trace[n - 1]!;
   const began = run.trace[task!.continues![0]!.n - 1]!;
   expect(waits!.filter(({ isStale }) => isStale)).toEqual([
     { node, fromUs: began.atUs, toUs: atUs, site: siteOf("disk.flush()"), isInStory: true, isStale: true },
   ]);
   expect(storyMessages).toContain(began.cause);
-  expect(storyMessages!.length).toBeLessThan(run.trace.filter(({ kind }) => kind === "send").length / 4);
+  expect(storyMessages.length).toBeLessThan(run.trace.filter(({ kind }) => kind === "send").length / 4);
 });
 
-it("opens the diagram with the messages of the story, and has an address for all", () => {
-  const part = waitsPart(run.trace, cause.steps, new Set());
-  const view = viewOf({ lanes: [], trace: pack(run.trace), ...part });
-  const all = readAddress(writeAddress({ filter: { ...nothingHidden, hasAllMessages: true } }))!.filter;
-  const counts = [nothingHidden, all].map((filter) => view.messages.filter((one) => showsMessage(filter, one)).length);
-  expect(counts).toEqual([part.storyMessages!.length, view.messages.length]);
+it("lets the diagram show the messages of the story, or all", () => {
+  const storyMessages = storyMessagesOf(run.trace, cause.steps);
+  const view = viewOf({ lanes: [], trace: pack(run.trace), storyMessages });
+  const filters = [nothingHidden, { ...nothingHidden, hasAllMessages: true }];
+  const counts = filters.map((filter) => view.messages.filter((one) => showsMessage(filter, one)).length);
+  expect(counts).toEqual([storyMessages.length, view.messages.length]);
 });
 
 it("lists the changes of its steps in the timeline", () => {

@@ -5,6 +5,7 @@ import type { Cause } from "../cause/index.ts";
 import { excerptsOf } from "../cause/index.ts";
 import type { Setting } from "../reporter.ts";
 import type { PageCause, SourceFile, StoryStep } from "./model.ts";
+import { placesOf } from "./places.ts";
 
 /** The maximum number of source lines in a page, which may be loaded over a slow link. */
 const maxLines = 600;
@@ -12,7 +13,8 @@ const maxLines = 600;
 export function causePart({ headline, steps, sections, departure, race, nearest, rows, remedy }: Cause): PageCause {
   return {
     headline,
-    steps: steps.map(({ n, atUs, time, who, text, changes, details, weight, side }): StoryStep => {
+    steps: steps.map(({ n, atUs, time, who, text, changes, details, weight, side, marks = [], site }): StoryStep => {
+      const places = site === undefined || marks.some((mark) => mark.site === site) ? marks : [...marks, { site }];
       return {
         n,
         atUs,
@@ -23,6 +25,7 @@ export function causePart({ headline, steps, sections, departure, race, nearest,
         ...(changes.length === 0 ? {} : { changes }),
         ...(details?.length ? { details } : {}),
         ...(side !== undefined && { side }),
+        ...(places.length > 0 && { places }),
       };
     }),
     ...(sections && { sections }),
@@ -40,8 +43,9 @@ export function sourcePart(
   cause: Cause | undefined,
   source: NonNullable<Setting["source"]>,
 ): readonly SourceFile[] {
-  const own = cause === undefined ? [] : [...excerptsOf(cause, source), ...cause.steps].flatMap(({ site }) => site ?? []);
-  const sites = new Set([...own, ...trace.flatMap(({ site }) => site ?? [])]);
+  const own =
+    cause === undefined ? [] : [...excerptsOf(cause, source), ...causePart(cause).steps.flatMap(({ places = [] }) => places)];
+  const sites = new Set([...own, ...trace.flatMap(placesOf)].map(({ site }) => site));
   const files = new Map<string, Map<number, string>>();
   let left = maxLines;
   for (const site of sites) {

@@ -34,6 +34,8 @@ export interface RunPage {
   /** Names and values: where it comes from, how small it is. */
   readonly about: readonly (readonly [string, string])[];
   readonly commands: readonly { readonly what: string; readonly command: string }[];
+  /** The file of the report that those commands name. */
+  readonly ownFile?: OwnFile | undefined;
   /** The scenario that replays it. */
   readonly yaml?: string;
   /** Why it went wrong; absent where nothing was violated. */
@@ -68,6 +70,13 @@ export interface RunPage {
   readonly hasCampaignDisruptions?: boolean;
   /** Names of parts that could not be made. */
   readonly missing?: readonly string[];
+}
+
+export interface OwnFile {
+  /** Its path as the commands have it. */
+  readonly written: string;
+  /** Its URL, relative to the page. */
+  readonly link: string;
 }
 
 /** The page of an earlier release has none of these fields. */
@@ -193,11 +202,21 @@ export interface StoryStep {
   readonly changes?: readonly string[];
   /** Further sentences, each on a line of its own. */
   readonly details?: readonly string[];
+  /** The lines of source behind it, the most relevant first. */
+  readonly places?: readonly Place[];
   /** The records of the others that did the same. */
   readonly also?: readonly number[];
   /** In a race: 0 or 1, the operation that it belongs to. */
   readonly side?: number;
   readonly weight: "violation" | "fault" | "operation" | "fact" | "message";
+}
+
+/** A line of source. */
+export interface Place {
+  /** "protocols/raft/replication.ts:133" */
+  readonly site: string;
+  /** What happened there. */
+  readonly says?: string;
 }
 
 /** What becomes of the violation without one part of the counterexample. */
@@ -263,7 +282,7 @@ export interface Diagram {
   readonly violation?: number;
   /** Only for a protocol with async handlers. */
   readonly waits?: readonly Wait[];
-  /** Beside `waits`: the records that sent the messages of the story. The diagram opens with only those. */
+  /** The records that sent the messages of the story. */
   readonly storyMessages?: readonly number[];
 }
 
@@ -432,5 +451,6 @@ export interface SuiteFailure {
   /** Relative links to the files of its folder. */
   readonly folder: string;
   readonly replay: string;
+  readonly ownFile?: OwnFile | undefined;
   readonly otherSeeds: number;
 }

@@ -11,9 +11,9 @@ type Kind = TraceRecord["kind"];
 /** The fields of each kind of record, in their places. A "#" before the name: a number, kept as it is. */
 const shapes: Readonly<Record<Kind, readonly string[]>> = {
   start: [],
-  send: ["channel", "to", "message", "fate", "by", "why", "meant", "again", "tcp"],
-  deliver: ["channel", "from", "message", "tcp"],
-  drop: ["channel", "from", "message", "why", "tcp"],
+  send: ["channel", "to", "message", "fate", "by", "why", "meant", "again", "tcp", "contents", "shown"],
+  deliver: ["channel", "from", "message", "tcp", "contents", "shown"],
+  drop: ["channel", "from", "message", "why", "tcp", "contents", "shown"],
   connect: ["peer", "#connection"],
   disconnect: ["peer", "#connection", "why", "by"],
   order: ["order", "by", "breaks"],
@@ -22,7 +22,7 @@ const shapes: Readonly<Record<Kind, readonly string[]>> = {
   append: ["log", "#index", "value"],
   truncate: ["log", "#length"],
   sync: ["of"],
-  fact: ["name", "data", "request"],
+  fact: ["name", "data", "request", "follows", "contents"],
   statement: ["language", "verb", "text", "from", "#connection", "result", "error", "waitsFor", "reads", "writes"],
   goal: ["name"],
   log: ["message", "data"],

@@ -27,8 +27,10 @@ import { faultBands } from "./fault-bands.ts";
 import { runHistory } from "./history-part.ts";
 import { logsPart } from "./logs-part.ts";
 import { type Diagram, type Lane, pageFormat, type RunPage, type StoryStep } from "./model.ts";
+import { ownFileOf, portableFolder } from "./own-file.ts";
 import { pack, packState, Values } from "./pack.ts";
 import { storyStepsOf } from "./steps.ts";
+import { storyMessagesOf } from "./story-messages.ts";
 import { waitsPart } from "./waits-part.ts";
 
 /** A few more lines than on a terminal: a page scrolls. */
@@ -51,6 +53,9 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const cause = causeFor(reported, setting);
   const { steps, left } = cause === undefined ? outlineOf(run, words, longestStory) : { steps: [], left: 0 };
   const { source } = setting;
+  const told = cause && causePart(cause);
+  const story = { steps: storyStepsOf(steps), left };
+  const out = portableFolder(setting.out);
   const correlation = correlationLines(run, scenario);
   const held = withoutPageMoments(setting.holders?.(scenario, run.trace, run.virtualUs) ?? []);
   const servers = scenario.servers.map(({ id }) => id);
@@ -62,19 +67,17 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     title:
       failure?.fromTest === undefined ? `${fullName(origin)}, seed ${failure?.seed ?? run.seed}` : visible(failure.signature),
     verdict: run.verdict,
-    headline:
-      violation === undefined
-        ? `${run.verdict}: ${run.verdict === "valid" ? "nothing was violated" : "undecided"}`
-        : `${visible(violation.check)} is violated${baselineMark(failure, setting)}`,
+    headline: headlineOf(reported, setting),
     ...(sentence === undefined ? {} : { sentence: cause?.headline ?? visible(sentence) }),
     ...(demands === undefined ? {} : { demands }),
     description: origin.description,
     about: aboutRows(reported, setting),
-    commands: commands(reported, setting),
+    commands: commands(reported, { ...setting, out }),
+    ownFile: ownFileOf(reported, out),
     ...(scenario.explicit === undefined ? {} : part("yaml", () => setting.yaml(scenario, origin))),
-    ...(cause === undefined ? {} : { cause: causePart(cause) }),
-    story: { steps: storyStepsOf(steps), left },
-    ...(source === undefined ? {} : part("sources", () => sourcePart(trace, cause, source))),
+    ...(told && { cause: told }),
+    story,
+    ...(source === undefined ? {} : part("sources", () => sourcePart(trace.map(asDrawn), cause, source))),
     ...(reported.links === undefined ? {} : { links: reported.links }),
     ...(why?.necessity === undefined ? {} : { necessity: why.necessity }),
     ...(why?.noReturn === undefined
@@ -83,7 +86,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     endUs: trace.at(-1)?.atUs ?? run.virtualUs,
     ...(cause?.timeUnit && { timeUnit: cause.timeUnit }),
     faults: faultBands(run),
-    diagram: diagram(reported, numberViolation(trace, cause?.headline), cause && causePart(cause).steps),
+    diagram: diagram(reported, numberViolation(trace, cause?.headline), told?.steps, story.steps),
     ...(run.story === "servers" && part("logs", () => logsPart(run))),
     ...part("history", () => runHistory(run, words)),
     ...part("metrics", () => metricsOf(run.trace, run.history, run.samples, run.virtualUs)),
@@ -95,6 +98,13 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...disruptionsPart(reported),
     ...(lacks.length === 0 ? {} : { missing: lacks }),
   };
+}
+
+function headlineOf({ run, failure }: ReportedRun, setting: Setting): string {
+  const { violation } = run;
+  return violation === undefined
+    ? `${run.verdict}: ${run.verdict === "valid" ? "nothing was violated" : "undecided"}`
+    : `${visible(violation.check)} is violated${baselineMark(failure, setting)}`;
 }
 
 /** A failure has the table of its campaign, and a replayed run only its own rows. */
@@ -206,7 +216,13 @@ function focusOf({ disruption }: ReportedRun["run"], steps: readonly StoryStep[]
   };
 }
 
-function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[], steps: readonly StoryStep[] = []): Diagram {
+/** `steps`: those of the cause. A run without one has an `outline`. */
+function diagram(
+  { scenario, run }: ReportedRun,
+  trace: readonly TraceRecord[],
+  steps: readonly StoryStep[] = [],
+  outline: readonly StoryStep[] = [],
+): Diagram {
   const profiles = profilesIn(trace);
   const focus = run.story === "servers" || profiles.size > 0 ? focusOf(run, steps) : undefined;
   const { records: drawn, complete } = drawnRecords(trace, focus);
@@ -229,6 +245,7 @@ function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[], 
     ...(run.disruption && { focusUs: run.disruption.fromUs }),
     ...(complete && { complete }),
     ...(violation === undefined ? {} : { violation: violation.n }),
+    storyMessages: storyMessagesOf(drawn, [...steps, ...outline]),
     ...waitsPart(drawn, steps, new Set(run.staleWrites?.map(({ n }) => n))),
   };
 }

@@ -31,6 +31,7 @@ import { describeSkipped, skippedCounts } from "../words/skipped.ts";
 import { allNotes } from "../words/tested.ts";
 import { count, visible } from "../words/text.ts";
 import { pageFormat, type SuiteFailure, type SuiteLimit, type SuitePage, type SuiteRow } from "./model.ts";
+import { ownFileOf, portableFolder } from "./own-file.ts";
 
 export function suitePage(suite: Suite, setting: Setting): SuitePage {
   const reported = reportedFailures(suite.campaigns, setting);
@@ -159,6 +160,8 @@ function limitOf(limit: Limit, { figures }: Campaign): SuiteLimit {
 }
 
 function failureOf(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): SuiteFailure {
+  const folder = encodeURIComponent(reported.folder);
+  const out = portableFolder(setting.out);
   return {
     seed: failure.seed,
     check: failure.violation.check,
@@ -166,8 +169,9 @@ function failureOf(campaign: Campaign, failure: Failure, reported: ReportedRun, 
     sentence: headlineFor(reported, setting),
     foundAfter: runsUntil(campaign, failure),
     sizes: sizes(failure),
-    folder: encodeURIComponent(reported.folder),
-    replay: replayOf(reported, setting.out),
+    folder,
+    replay: replayOf(reported, out),
+    ownFile: ownFileOf(reported, out, `${folder}/`),
     otherSeeds: failure.otherSeeds.length + (failure.moreSeeds ?? 0),
   };
 }

@@ -1,4 +1,4 @@
-/** For the diagram of a protocol with async handlers: when each handler waited, and which messages and waits belong to the story. */
+/** For the diagram of a protocol with async handlers: when each handler waited, and which waits belong to the story. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { shortSite } from "../words/events.ts";
@@ -9,7 +9,7 @@ export function waitsPart(
   records: readonly TraceRecord[],
   steps: readonly StoryStep[],
   stale: ReadonlySet<number>,
-): Pick<Diagram, "waits" | "storyMessages"> {
+): Pick<Diagram, "waits"> {
   const told = new Set(steps.map(({ n }) => n));
   // A step also names the inputs whose handlers continue in it.
   const named = new Set(records.flatMap(({ n, task }) => (told.has(n) ? [n, ...(task?.continues ?? []).map(({ n }) => n)] : [])));
@@ -20,12 +20,7 @@ export function waitsPart(
       ...(stale.has(until) && { isStale: true }),
     }),
   );
-  if (waits.length === 0) return {};
-  const storyMessages = records.flatMap((record) => {
-    if (record.kind === "deliver") return named.has(record.n) ? record.cause : [];
-    return record.kind === "send" && (told.has(record.n) || told.has(record.cause)) ? record.n : [];
-  });
-  return { waits, ...(storyMessages.length > 0 && { storyMessages: [...new Set(storyMessages)] }) };
+  return waits.length === 0 ? {} : { waits };
 }
 
 /** `began` and `until` are the records of the handler's input, and of the event that ends the wait. */

@@ -25,7 +25,7 @@ export function CodeComparison({ departure, sources, verdict, onStep }: Props): 
   );
   return (
     <section id="beside" aria-labelledby="beside-title">
-      <h3 id="beside-title">Where the correct code behaves differently</h3>
+      <h2 id="beside-title">Where the correct code behaves differently</h2>
       <p>
         <button type="button" class="link" onClick={() => onStep(n)}>
           {ms(atUs)} ms

@@ -104,6 +104,20 @@ export function followOperation(view: View, op: string): OperationTrail {
   };
 }
 
+/** What directly followed from a record, as the details list it: also the effects of a fault, and the restart after a crash. */
+export function listedEffectsOf(view: View, record: TraceRecord): number[] {
+  const isConsequence = (other: TraceRecord): boolean =>
+    record.kind === "fault" && "by" in other && [other.by].flat().includes(record.id);
+  const others = view.records.filter((other) => other.n > record.n && isConsequence(other));
+  const restart = record.kind === "crash" ? restartAfter(view, record) : undefined;
+  const all = [...effectsOf(view, record.n), ...others.map(({ n }) => n), ...(restart === undefined ? [] : [restart.n])];
+  return [...new Set(all)].sort((a, b) => a - b);
+}
+
+export function restartAfter({ records }: Pick<View, "records">, crash: TraceRecord): TraceRecord | undefined {
+  return records.find(({ n, node, kind }) => n > crash.n && node === crash.node && kind === "restart");
+}
+
 export function recordOf(view: View, n: number): TraceRecord | undefined {
   const place = view.placeOf.get(n);
   return place === undefined ? undefined : view.records[place];
@@ -115,7 +129,7 @@ export function contentOf(record: TraceRecord): unknown {
     case "send":
     case "deliver":
     case "drop":
-      return record.message;
+      return record.shown ?? record.message;
     case "write":
     case "append":
       return record.value;
@@ -123,6 +137,10 @@ export function contentOf(record: TraceRecord): unknown {
     case "timer":
     case "log":
       return record.data;
+    case "statement": {
+      const { text, result, error, waitsFor, reads, writes } = record;
+      return { statement: text, result, error, "waits for": waitsFor, reads, writes };
+    }
     case "invoke":
       return record.input;
     case "return":

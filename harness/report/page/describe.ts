@@ -4,6 +4,7 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import { type EventWords, eventWords } from "../words/events.ts";
 import { cut, fields, formatData } from "../words/text.ts";
 import type { MarkedOperation } from "./disputed.ts";
+import { responseBodyOf } from "./payload.ts";
 import type { MessageFate, View } from "./view.ts";
 
 export type Operations = ReadonlyMap<string, MarkedOperation>;
@@ -13,13 +14,15 @@ function wordsOf(record: TraceRecord, operations: Operations): EventWords {
 }
 
 /** The label beside a record's symbol. A fact is shortened, from "term {term: 2}" to "term 2". */
-export function label(record: TraceRecord, operations: Operations): string {
+export function label(record: TraceRecord, view: View, operations: Operations): string {
   // The story and the event's panel say where in its handler a node crashed.
   if (record.kind === "crash") {
     const { cut: _place, ...crash } = record;
     return wordsOf(crash, operations).label;
   }
   if (record.kind !== "fact") return wordsOf(record, operations).label;
+  // The data of such a fact is the body of the request, but what follows a status is read as the response.
+  if (record.request !== undefined) return `${record.name} ${responseBodyOf(view, record)}`.trim();
   const own = fields(record.data ?? {}).map(([name, value]) => `${name === record.name ? "" : `${name} `}${formatData(value)}`);
   return `${record.name} ${own.join(", ")}`.trim();
 }
@@ -62,5 +65,5 @@ export function rows(content: unknown): [string, string][] {
 }
 
 export function formatLongValue(value: unknown): string {
-  return cut(formatData(value), 2000);
+  return value === undefined ? "none" : cut(formatData(value), 2000);
 }

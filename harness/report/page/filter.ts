@@ -23,7 +23,7 @@ export interface Filter {
   readonly nodes: ReadonlySet<string>;
   readonly names: ReadonlySet<string>;
   readonly groups: ReadonlySet<FilterGroup>;
-  /** In a diagram that opens with the messages of the story: the reader has asked for the others too. */
+  /** Otherwise only the messages of the story are shown. */
   readonly hasAllMessages?: boolean;
 }
 

@@ -1,54 +1,42 @@
-/** Two operations that raced, side by side. Choosing a step shows it in the diagram. */
+/** Two operations that raced, side by side. */
 
 import type { JSX } from "preact";
-import type { PageCause } from "../html/model.ts";
 import { ms } from "../words/text.ts";
-import { chooseStep, moveAmongSteps } from "./ui/keys.tsx";
+import { Entries } from "./lists/entries.tsx";
+import { disputedClass } from "./lists/lines.tsx";
+import type { Session } from "./run/session.ts";
 
-interface Props {
-  readonly cause: PageCause;
-  /** The selected record. */
-  readonly cursor: number;
-  /** Whether a record belongs to one of the operations that contradict each other. */
-  readonly isDisputed: (n: number) => boolean;
-  readonly onStep: (n: number) => void;
-}
-
-export function RaceSection({ cause: { race = ["", ""], steps }, cursor, isDisputed, onStep }: Props): JSX.Element {
+export function RaceView({ session: { report, selection, choice, select } }: { readonly session: Session }): JSX.Element {
+  const { steps, page } = report;
   // A fault between two steps of the race belongs to it.
-  const isRacing = ({ side }: PageCause["steps"][number]): boolean => side !== undefined;
-  const rows = steps.slice(steps.findIndex(isRacing), steps.findLastIndex(isRacing) + 1);
+  const first = steps.findIndex(({ side }) => side !== undefined);
+  const rows = steps.slice(first, steps.findLastIndex(({ side }) => side !== undefined) + 1);
+  const own = (selection.step ?? -1) - first;
+  const isSelected = rows[own] !== undefined;
   return (
-    <section id="race" aria-labelledby="race-title">
-      <h2 id="race-title">The race</h2>
-      <table class="race">
-        <thead>
-          <tr>
-            <th scope="col">time</th>
-            <th scope="col">{race[0]}</th>
-            <th scope="col">{race[1]}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(({ n, atUs, who, text, side, weight }) => (
-            <tr key={n} class={isDisputed(n) ? `${weight} disputed` : weight}>
-              <td class="time">{ms(atUs)} ms</td>
-              {side === 1 && <td />}
-              <td colSpan={side === undefined ? 2 : 1}>
-                <button
-                  type="button"
-                  aria-current={n === cursor ? "step" : undefined}
-                  onClick={chooseStep(() => onStep(n))}
-                  onKeyDown={moveAmongSteps}
-                >
-                  <span class="who">{who}</span> {text}
-                </button>
-              </td>
-              {side === 0 && <td />}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </section>
+    <div id="race">
+      <div class="race-head">
+        <span>time</span>
+        <span>{page.cause!.race![0]}</span>
+        <span>{page.cause!.race![1]}</span>
+      </div>
+      <Entries
+        items={rows}
+        current={isSelected ? own : rows.findLastIndex(({ atUs }) => atUs <= (selection.atUs ?? 0))}
+        isSelected={isSelected}
+        choice={isSelected ? choice : undefined}
+        look="race"
+        classOf={({ weight, n }) => `${weight} ${disputedClass(report, n)}`}
+        render={({ atUs, who, text, side }) => (
+          <>
+            <span class="time">{ms(atUs)} ms</span>
+            <span class={`side-${side ?? "both"}`}>
+              <span class="who">{who}</span> {text}
+            </span>
+          </>
+        )}
+        onChoose={(_, i) => select({ step: first + i + 1 })}
+      />
+    </div>
   );
 }

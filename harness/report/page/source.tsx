@@ -11,7 +11,7 @@ interface Props {
   /** "protocols/raft/replication.ts:133" */
   readonly site: string;
   /** A note on the marked line. */
-  readonly note?: string;
+  readonly note?: string | undefined;
 }
 
 export function Source({ sources, site, note }: Props): JSX.Element {
@@ -24,15 +24,14 @@ export function Source({ sources, site, note }: Props): JSX.Element {
   return (
     <figure class="source">
       <figcaption>
-        <code>{site}</code> {note}
+        <code>{site}</code> <span class="faint">{note}</span>
       </figcaption>
       {lines.length > 0 && (
         <pre>
           {lines.map(([line, text]) => (
             <code key={line} class={line === marked ? "marked" : ""}>
               <span class="line">{line}</span>
-              {text.slice(indent) || " "}
-              {"\n"}
+              <span style={{ "--indent": `${Math.max(0, text.search(/\S/) - indent) + 2}ch` }}>{text.slice(indent) || " "}</span>
             </code>
           ))}
         </pre>

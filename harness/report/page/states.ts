@@ -1,13 +1,16 @@
 /** The state of the nodes at a moment, and which fields had just changed. */
 
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
+import { handlerOf } from "../html/handlers.ts";
 import type { Diagram } from "../html/model.ts";
 import { unpackState } from "../html/pack.ts";
+import { json } from "../words/text.ts";
 
-interface Field {
+export interface Field {
   readonly name: string;
+  /** Undefined if the field has just been removed. */
   readonly value: unknown;
-  /** What it was before this very event; only where that differs. */
+  /** Set if this very event has changed it. The value is undefined if the field did not exist. */
   readonly changedFrom?: { readonly value: unknown };
 }
 
@@ -22,6 +25,28 @@ export function statesOf({ states, trace }: Pick<Diagram, "states" | "trace">): 
   return states.map((state) => unpackState(state, trace.values));
 }
 
+/** The fields that a node has last reported, up to record `n`. */
+function fieldsAt(node: string, states: readonly NodeState[], n: number): Map<string, unknown> {
+  const fields = new Map<string, unknown>();
+  for (const state of states) {
+    if (state.n > n) break;
+    if (state.node !== node) continue;
+    if (state.first) fields.clear();
+    for (const name of state.gone ?? []) fields.delete(name);
+    for (const [name, value] of Object.entries(state.changed)) fields.set(name, value);
+  }
+  return fields;
+}
+
+/** The fields of a node after record `to`, with the changes since just before record `from`. */
+export function fieldsBetween(node: string, states: readonly NodeState[], from: number, to: number): Field[] {
+  const [before, after] = [fieldsAt(node, states, from - 0.5), fieldsAt(node, states, to)];
+  return [...new Set([...after.keys(), ...before.keys()])].map((name) => {
+    const [old, value] = [before.get(name), after.get(name)];
+    return json(old) === json(value) ? { name, value } : { name, value, changedFrom: { value: old } };
+  });
+}
+
 /** The nodes after record `n`. The changes of its whole handler are attributed to it. */
 export function nodesAt(
   nodes: readonly string[],
@@ -29,47 +54,18 @@ export function nodesAt(
   records: readonly TraceRecord[],
   n: number,
 ): NodeNow[] {
-  const fields = new Map<string, Map<string, { value: unknown; from?: { value: unknown }; at: number }>>();
   const life = new Map<string, NodeNow["life"]>();
+  let handler = n;
   for (const record of records) {
     if (record.n > n) break;
     const { kind, node } = record;
+    if (record.n === n) handler = handlerOf(record);
     if (kind === "crash") life.set(node, "down");
     else if (kind === "restart" || kind === "resume") life.set(node, "up");
     else if (kind === "pause") life.set(node, "paused");
   }
-  for (const { n: after, node, first, changed, gone = [] } of states) {
-    if (after > n) break;
-    const known = fields.get(node);
-    const own =
-      first || known === undefined ? new Map<string, { value: unknown; from?: { value: unknown }; at: number }>() : known;
-    fields.set(node, own);
-    for (const name of gone) own.delete(name);
-    for (const [name, value] of Object.entries(changed)) {
-      const before = own.get(name) ?? (first ? known?.get(name) : undefined);
-      own.set(name, { value, at: after, ...(before === undefined ? {} : { from: { value: before.value } }) });
-    }
-  }
-  const handler = handlerOf(records, n);
   return nodes.map((node) => {
     const now = life.get(node) ?? "up";
-    const own = now === "down" ? [] : [...(fields.get(node) ?? [])];
-    return {
-      node,
-      life: now,
-      fields: own.map(([name, { value, from, at }]) => ({
-        name,
-        value,
-        ...(at === handler && from !== undefined ? { changedFrom: from } : {}),
-      })),
-    };
+    return { node, life: now, fields: now === "down" ? [] : fieldsBetween(node, states, handler, n) };
   });
-}
-
-/** The record that triggered a handler, given any of the handler's effects. */
-function handlerOf(records: readonly TraceRecord[], n: number): number {
-  const record = records.find((other) => other.n === n);
-  if (record === undefined) return n;
-  const isCall = ["deliver", "timer", "start", "restart", "invoke", "order", "connect", "disconnect"].includes(record.kind);
-  return isCall ? n : record.cause;
 }

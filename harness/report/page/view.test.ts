@@ -149,15 +149,18 @@ describe("states", () => {
 
   it("are those after the handler, with what it changed marked, on all of its effects", () => {
     expect(at(1).fields.map(({ name, value, changedFrom }) => [name, value, changedFrom])).toEqual([
-      ["term", 1, undefined],
-      ["vote", null, undefined],
+      ["term", 1, { value: undefined }],
+      ["vote", null, { value: undefined }],
     ]);
     for (const n of [2, 3]) expect(at(n).fields[1]).toEqual({ name: "vote", value: "n2", changedFrom: { value: null } });
   });
 
-  it("are gone with a crash, and what a restart forgot is not there", () => {
+  it("are gone with a crash, and what a restart forgot is marked as removed", () => {
     expect(at(4)).toEqual({ node: "n1", life: "down", fields: [] });
-    expect(at(5)).toMatchObject({ life: "up", fields: [{ name: "term", value: 1 }] });
+    expect(at(5).fields).toEqual([
+      { name: "term", value: 1 },
+      { name: "vote", value: undefined, changedFrom: { value: "n2" } },
+    ]);
   });
 });
 

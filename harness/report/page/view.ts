@@ -26,7 +26,7 @@ export interface Message {
   readonly look: MessageFate;
   /** Empty if it never arrived; two if it was duplicated. */
   readonly arrivals: readonly Arrival[];
-  /** The diagram opens with the messages of the story, and this is none of them. */
+  /** It is not among the messages of the story. */
   readonly isBesideStory: boolean;
 }
 
@@ -53,8 +53,6 @@ export interface View {
   readonly names: readonly { readonly name: string; readonly count: number }[];
   readonly spans: readonly Span[];
   readonly waits: readonly Wait[];
-  /** Whether the diagram opens with only the messages of the story. */
-  readonly opensWithStory: boolean;
   /** Events of the whole cluster: the end of the faults, and the violation. */
   readonly moments: readonly Extract<TraceRecord, { kind: "heal" | "violation" }>[];
   readonly endUs: number;
@@ -96,8 +94,7 @@ export function viewOf(
   const spans = spansOf(records, laneOf, endUs).filter((span) => !isOverridden(span));
   for (const { node, fromUs, toUs, label } of down ?? [])
     spans.push({ lane: laneOf.get(node)!, what: "down", fromUs, toUs, text: label });
-  const opensWithStory = storyMessages !== undefined;
-  return { lanes, laneOf, records, placeOf, effects, messages, messageOf, names, spans, waits, opensWithStory, moments, endUs };
+  return { lanes, laneOf, records, placeOf, effects, messages, messageOf, names, spans, waits, moments, endUs };
 }
 
 function messagesOf(

@@ -50,6 +50,14 @@ export const red = { hex: "#b81f00", rgb: "rgb(184, 31, 0)" };
 export const redOperations = async (page: Page, where: string): Promise<Box[]> =>
   (await labelsOf(page, where)).filter(({ colour, text }) => colour === red.hex && !text.endsWith("is violated"));
 export const textsOf = (boxes: readonly Box[]): string[] => boxes.map(({ text }) => text).sort();
+/** The numbers of the steps on a badge such as "3, 5-7". Empty for any other label. */
+export function numbersIn(text: string): number[] {
+  if (!/^\d[\d, -]*$/.test(text)) return [];
+  return text.split(", ").flatMap((range) => {
+    const [first, last = first] = range.split("-").map(Number);
+    return Array.from({ length: last! - first! + 1 }, (_, i) => first! + i);
+  });
+}
 /** The words in table cells that are laid out over more than one line. */
 export const brokenWords = `[...document.querySelectorAll("td, th")].flatMap((cell) => {
   const walker = document.createTreeWalker(cell, NodeFilter.SHOW_TEXT);

@@ -31,7 +31,7 @@ export async function measurePage(name: string): Promise<PageCost> {
   const { page, complaints, worked } = await open(name, { newTab: true });
   await settled(page);
   const openMs = await worked();
-  await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
+  await page.locator("#diagram").getByRole("button", { name: "fit the whole run" }).click();
   await diagram(page).focus();
   await settled(page);
   const zoom = async (key: string): Promise<number> => {

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { changed, diagram, keep, settled, windowOf } from "./canvas.ts";
 import { formatCost, measurePage } from "./cost.ts";
-import { figure8, late, quorum, shots, vote } from "./examples.ts";
+import { late, quorum, shots, vote } from "./examples.ts";
+import { heading, showTab } from "./panes.ts";
 import { missing, open, release, useBrowser } from "./tabs.ts";
 
 /** The length of the time interval that the diagram shows, once it has stopped moving. */
@@ -35,13 +36,13 @@ describe.skipIf(missing !== undefined)("the diagram", () => {
     expect(await shownTime(page)).toBeLessThan(third);
     const [before] = await windowOf(page);
     const box = (await diagram(page).boundingBox())!;
-    await page.mouse.move(box.x + 600, box.y + 100);
+    await page.mouse.move(box.x + 400, box.y + 100);
     await page.mouse.down();
-    await page.mouse.move(box.x + 800, box.y + 100, { steps: 4 });
+    await page.mouse.move(box.x + 600, box.y + 100, { steps: 4 });
     await page.mouse.up();
     await settled(page);
     expect((await windowOf(page))[0]).toBeLessThan(before);
-    await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
+    await page.locator("#diagram").getByRole("button", { name: "fit the whole run" }).click();
     expect(await shownTime(page)).toBeGreaterThan(first - 1);
     await release(page);
   });
@@ -74,8 +75,8 @@ describe.skipIf(missing !== undefined)("the diagram", () => {
   });
 
   it("leaves out nodes, messages and kinds of events, and shows them again", async () => {
-    const { page } = await open(quorum);
-    await page.getByText("nodes, messages and events that are shown").click();
+    const { page } = await open(quorum, { at: "#messages=all" });
+    await showTab(page, "Filter");
     await keep(page);
     for (const [group, chip] of [
       ["messages", /^AppendEntries \d/],
@@ -86,44 +87,51 @@ describe.skipIf(missing !== undefined)("the diagram", () => {
       await button.click();
       expect(await button.getAttribute("aria-pressed")).toBe("false");
       expect(await changed(page)).toBeGreaterThan(50);
-      await page.getByRole("button", { name: "all of it" }).click();
+      await page.getByRole("button", { name: "reset the filter" }).click();
       expect(await changed(page)).toBe(0);
     }
     await release(page);
   });
 
-  it("shows contents under the pointer, pins an event by a click, and lights up what it has to do with", async () => {
-    const { page } = await open(vote);
-    await diagram(page).scrollIntoViewIfNeeded();
+  it("selects what is under the pointer, and highlights what is related to it", async () => {
+    const { page } = await open(vote, { at: "#select=step-2" });
+    await settled(page);
+    const { x, y } = (await page.evaluate(`document.querySelector("#diagram canvas").mark`)) as { x: number; y: number };
+    await page.keyboard.press("]");
+    await diagram(page).click({ position: { x, y } });
+    expect(await page.locator(".steps [aria-current] .number").innerText()).toBe("2");
+    await page.mouse.move(0, 0);
     await keep(page);
-    const box = (await diagram(page).boundingBox())!;
-    // Along the lanes there is always something.
-    let found = false;
-    for (let x = 60; x < box.width && !found; x += 4) {
-      await page.mouse.move(box.x + x, box.y + box.height * 0.45);
-      found = (await page.locator(".tip").count()) > 0;
-      if (found) await page.mouse.click(box.x + x, box.y + box.height * 0.45);
-    }
-    expect(found).toBe(true);
-    expect(await page.locator("#event-title").innerText()).toContain("pinned");
+    await page.keyboard.press("r");
     expect(await changed(page)).toBeGreaterThan(50);
-    await page.screenshot({ path: join(shots, "pinned.png") });
-    await diagram(page).focus();
+    await page.screenshot({ path: join(shots, "related.png") });
     await page.keyboard.press("Escape");
-    expect(await page.locator("#event-title").innerText()).not.toContain("pinned");
+    expect(await changed(page)).toBe(0);
+    await release(page);
+  });
+
+  it.each(["stale", "counter", "tabs", "lost-writes"])("switches between the story's messages and all: %s", async (name) => {
+    const { page } = await open(name, { at: "#view=diagram&list=events&messages=story&diagram-range=0_99999" });
+    await keep(page);
+    await page.getByRole("button", { name: /^all \d+$/ }).click();
+    expect(await changed(page)).toBeGreaterThan(50);
+    await page.keyboard.press("m");
+    expect(await changed(page)).toBe(0);
     await release(page);
   });
 
   it("follows one operation through the cluster", async () => {
-    const { page } = await open(figure8);
-    await page.getByRole("heading", { name: "Follow one operation" }).click();
-    await keep(page);
-    await page.locator("#follow select").selectOption({ index: 1 });
-    expect(await page.locator("#follow p").first().innerText()).toMatch(/\d+ messages, \d+ disk writes/);
-    expect(await page.locator(".followed li").count()).toBeGreaterThan(4);
-    expect(await changed(page)).toBeGreaterThan(50);
-    await page.locator("#diagram").screenshot({ path: join(shots, "followed.png") });
-    await expect.poll(() => page.evaluate("location.hash")).toContain("operation=");
+    const { page } = await open("stale", { at: "#view=history" });
+    await page.getByRole("button", { name: "follow it through the cluster" }).click();
+    await diagram(page).waitFor();
+    const events = await page.locator("#list-pane .entries li").allInnerTexts();
+    expect(events[0]).toContain("invokes read");
+    expect(events.length).toBeLessThan(30);
+    // The highlighted events stay while the reader steps through them.
+    await page.keyboard.press("ArrowLeft");
+    await expect.poll(() => heading(page)).toContain("receives");
+    expect(await page.locator("#list-pane .entries li").allInnerTexts()).toEqual(events);
+    await page.screenshot({ path: join(shots, "followed.png") });
     await release(page);
   });
 

@@ -1,16 +1,34 @@
 /** The pages that the browser tests open, and where they are. */
 
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const root = join(import.meta.dirname, "../../../..");
+export const cli = join(root, "dist/harness/cli.js");
 /** The screenshots stay here after the tests. */
 export const shots = join(root, "reports/browser");
 export const folder = join(shots, "pages");
 /** The path of each page, by its name. */
 export const listOfPages = join(folder, "pages.json");
 
-export const pathOf = (name: string): string => JSON.parse(readFileSync(listOfPages, "utf8"))[name];
+/** The arguments that give a failure of an app, of pages and of a race. Only that of the tabs is unexpected. */
+export const apps = {
+  counter: ["scenarios/apps/counter/counter.yaml", "--case", "not-synced"],
+  tabs: ["harness/dev/testing/browser/tabs.yaml", "--shrink", "none"],
+  race: ["scenarios/apps/tickets/tickets.yaml", "--case", "oversold", "--shrink", "none"],
+} as const;
+
+/** The app whose run writes this page, if any. "suite-failed" is the index of a failed run. */
+export function appOf(name: string): keyof typeof apps | undefined {
+  return name === "suite-failed" ? "tabs" : name in apps ? (name as keyof typeof apps) : undefined;
+}
+
+export function pathOf(name: string): string {
+  const app = appOf(name);
+  if (app === undefined) return JSON.parse(readFileSync(listOfPages, "utf8"))[name];
+  const own = readdirSync(join(folder, app), { withFileTypes: true }).find((entry) => entry.isDirectory());
+  return app === name ? join(folder, app, own!.name, "report.html") : join(folder, app, "index.html");
+}
 
 /** Kept counterexamples, of most kinds of violations and faults; the first five are looked at closely. */
 export const examples = [

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { brokenWords, labelsOf, red, redOperations, textsOf } from "./canvas.ts";
 import { late, shots } from "./examples.ts";
+import { heading, showTab } from "./panes.ts";
 import { missing, open, release, useBrowser } from "./tabs.ts";
 
 describe.skipIf(missing !== undefined)("the history", () => {
@@ -14,12 +15,11 @@ describe.skipIf(missing !== undefined)("the history", () => {
     late,
   ])("opens on the operations that contradict each other, red and labelled in every view: %s", async (name) => {
     const { page } = await open(name);
-    const disputed = (await page.locator("#history ol.links strong").allTextContents()).sort();
+    const disputed = (await page.locator("#explanation ol.links strong").allTextContents()).sort();
     expect(disputed.length).toBeGreaterThan(0);
-    expect(textsOf(await redOperations(page, "#history"))).toEqual(disputed);
     expect(textsOf(await redOperations(page, "#diagram"))).toEqual(disputed);
-    const history = (await page.locator("#history canvas").boundingBox())!;
-    expect(history.y + history.height).toBeLessThan(800);
+    await showTab(page, "History");
+    expect(textsOf(await redOperations(page, "#history"))).toEqual(disputed);
     const step = page.locator(".steps .disputed .text").last();
     expect(await step.evaluate((element) => element.ownerDocument.defaultView.getComputedStyle(element).color)).toBe(red.rgb);
     expect(await page.evaluate(brokenWords)).toEqual([]);
@@ -40,26 +40,31 @@ describe.skipIf(missing !== undefined)("the history", () => {
   it("draws and counts a failed operation, and calls no ordinary response an outage", async () => {
     const { page } = await open("failedWrite");
     expect(textsOf(await labelsOf(page, "#history"))).toContain("write 2 -> failed");
-    expect(await page.locator("#history > summary").innerText()).toContain("3 operations");
-    const measures = await page.locator("#measures").innerText();
+    await showTab(page, "3 operations");
+    await showTab(page, "Measures");
+    const measures = await page.getByRole("region", { name: "measures" }).innerText();
     expect(measures).toContain("2 of 3 succeeded");
     expect(measures).not.toMatch(/outage|messages/i);
     await page.screenshot({ path: join(shots, "failed-write.png"), fullPage: true });
     await release(page);
   });
 
-  it("draws the history with what no order explains", async () => {
-    const { page } = await open(late);
+  it.each([late, "tabs"])("selects what cannot be explained: %s", async (name) => {
+    const { page } = await open(name, { at: "#view=history&select=step-1" });
     await page.getByRole("button", { name: "what cannot be explained" }).click();
-    expect(await page.locator("#history .panel").innerText()).toContain("no ordering explains its response");
-    await page.locator("#history").screenshot({ path: join(shots, "history.png") });
+    expect(await heading(page)).toContain(await page.locator("#explanation [aria-pressed=true] .disputed").innerText());
+    await page.screenshot({ path: join(shots, `history-${name}.png`) });
     await release(page);
   });
 
   it("draws a recorded history with its nemesis's lines, and leaves out what it does not have", async () => {
     const { page, complaints } = await open("recorded");
     expect(await page.locator("h1").innerText()).toContain("not linearizable");
-    for (const absent of ["#story", "#diagram", "#follow"]) expect(await page.locator(absent).count()).toBe(0);
+    expect(await page.locator("#view-pane [role=tab]").allInnerTexts()).toEqual(["History", "Measures", "This run"]);
+    await page.getByRole("button", { name: "write 2" }).click();
+    expect(await page.locator("#event tr").allInnerTexts()).toEqual(
+      expect.arrayContaining(["state before\t1", "state after\t2"]),
+    );
     await page.screenshot({ path: join(shots, "recorded.png"), fullPage: true });
     expect(complaints).toEqual([]);
     await release(page);

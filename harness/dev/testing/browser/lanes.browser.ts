@@ -3,13 +3,13 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { diagram, foldsOf, labelsOf, textsOf } from "./canvas.ts";
+import { diagram, foldsOf, labelsOf, numbersIn, textsOf } from "./canvas.ts";
 import { figure8, shots, vote } from "./examples.ts";
 import { missing, open, release, useBrowser } from "./tabs.ts";
 
 const ownTerm = "mutants-raft-changes-before-own-term-300";
 
-const showAll = (page: Page) => page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
+const showAll = (page: Page) => page.locator("#diagram").getByRole("button", { name: "fit the whole run" }).click();
 
 /** From top to bottom. */
 const laneNames = async (page: Page) =>
@@ -21,7 +21,7 @@ describe.skipIf(missing !== undefined)("the lanes", () => {
   useBrowser();
 
   it("folds repeated exchanges, and opens a fold when the reader zooms into it", async () => {
-    const { page } = await open(ownTerm);
+    const { page } = await open(ownTerm, { at: "#messages=all" });
     await showAll(page);
     const [fold] = await foldsOf(page);
     const names = async () => textsOf(await labelsOf(page, "#diagram")).join("\n");
@@ -54,12 +54,7 @@ describe.skipIf(missing !== undefined)("the lanes", () => {
     const folds = await foldsOf(page);
     expect(folds.length).toBeGreaterThan(0);
     const badges = (await labelsOf(page, "#diagram")).filter(({ text }) => /^\d[\d, -]*$/.test(text));
-    const drawn = badges.flatMap(({ text }) =>
-      text.split(", ").flatMap((range) => {
-        const [first, last = first] = range.split("-").map(Number);
-        return Array.from({ length: last! - first! + 1 }, (_, i) => String(first! + i));
-      }),
-    );
+    const drawn = badges.flatMap(({ text }) => numbersIn(text).map(String));
     expect(drawn).toEqual(expect.arrayContaining(await page.locator(".steps li:not(.violation) .number").allInnerTexts()));
     expect(badges.filter(({ x }) => folds.some(({ from, to }) => from < x && x < to))).toEqual([]);
     const overlapping = badges.filter((a) =>

@@ -4,8 +4,9 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { brokenWords, coveredLabels, settled } from "./canvas.ts";
+import { brokenWords, coveredLabels } from "./canvas.ts";
 import { examples, figure8, late, pathOf, quorum, shots, truncation } from "./examples.ts";
+import { showTab } from "./panes.ts";
 import { missing, open, release, useBrowser } from "./tabs.ts";
 
 describe.skipIf(missing !== undefined)("a failure's page", () => {
@@ -18,18 +19,15 @@ describe.skipIf(missing !== undefined)("a failure's page", () => {
     expect(await page.locator(".steps li").last().innerText()).toContain("is violated");
     const command = (await page.locator("header textarea").boundingBox())!;
     expect(command.y + command.height).toBeLessThan(400);
-    for (const part of await page.locator("details.fold").all())
-      await part.evaluate((element) => element.setAttribute("open", ""));
-    await settled(page);
-    for (const where of ["#diagram", "#history"]) {
+    await page.screenshot({ path: join(shots, `${name}.png`) });
+    for (const [where, tab] of Object.entries({ "#diagram": "Diagram", "#history": "History" })) {
+      if ((await page.getByRole("tab", { name: tab }).count()) === 0) continue;
+      await showTab(page, tab);
       expect(await coveredLabels(page, where)).toEqual([]);
-      if ((await page.locator(`${where} canvas`).count()) === 0) continue;
-      await page.locator(where).getByRole("button", { name: "all", exact: true }).click();
+      await page.locator(where).getByRole("button", { name: "fit the whole run" }).click();
       expect(await coveredLabels(page, where)).toEqual([]);
     }
     expect(await page.evaluate(brokenWords)).toEqual([]);
-    await page.evaluate("scrollTo(0, 0)");
-    await page.screenshot({ path: join(shots, `${name}.png`) });
     expect(complaints).toEqual([]);
     expect(statSync(pathOf(name)).size).toBeLessThan(300_000);
     await release(page);
@@ -37,8 +35,9 @@ describe.skipIf(missing !== undefined)("a failure's page", () => {
 
   it.each(["stale", "crowded"])("lets no text cover another on a phone, at any zoom: %s", async (name) => {
     const { page } = await open(name, { phone: true });
-    for (const where of ["#diagram", "#history"]) {
-      if ((await page.locator(`${where} canvas`).count()) === 0) continue;
+    for (const [where, tab] of Object.entries({ "#diagram": "Diagram", "#history": "History" })) {
+      if ((await page.getByRole("tab", { name: tab }).count()) === 0) continue;
+      await showTab(page, tab);
       await page.locator(`${where} canvas`).focus();
       for (const key of "++-------") {
         await page.keyboard.press(key);
@@ -56,7 +55,7 @@ describe.skipIf(missing !== undefined)("a failure's page", () => {
     expect(await command.inputValue()).toMatch(/^npx seedquake replay \S+counterexample\.yaml$/);
     await expect.poll(() => page.getByRole("button", { name: "copy: replay this run" }).innerText()).toMatch(/copied|selected/);
     expect(await page.evaluate("getSelection().toString() || document.activeElement.value")).toBeTruthy();
-    await page.getByText("This run", { exact: true }).click();
+    await showTab(page, "This run");
     expect(await page.getByLabel("the scenario", { exact: true }).inputValue()).toContain("format: 1");
     await release(page);
   });

@@ -1,9 +1,10 @@
-/** Stepping through a story: the diagram, the states and the page's URL follow. */
+/** Stepping through a story: the other panes and the page's URL follow. Also the search and the keyboard. */
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { diagram, labelsOf, settled, textsOf, windowOf } from "./canvas.ts";
-import { figure8, late, shots, vote } from "./examples.ts";
+import { labelsOf, settled, textsOf, windowOf } from "./canvas.ts";
+import { figure8, shots, vote } from "./examples.ts";
+import { addressOf, heading, hiddenSelection, showTab, steps } from "./panes.ts";
 import { missing, open, release, useBrowser } from "./tabs.ts";
 
 describe.skipIf(missing !== undefined)("the story", () => {
@@ -21,7 +22,7 @@ describe.skipIf(missing !== undefined)("the story", () => {
       const { fillText } = CanvasRenderingContext2D.prototype;
       CanvasRenderingContext2D.prototype.fillText = function (text, ...rest) { written.push(text); fillText.call(this, text, ...rest); };
     }`);
-    await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
+    await page.locator("#diagram").getByRole("button", { name: "fit the whole run" }).click();
     await settled(page);
     const written = ((await page.evaluate("written")) as string[]).join("\n");
     expect(written).toContain("cut: partition");
@@ -29,100 +30,101 @@ describe.skipIf(missing !== undefined)("the story", () => {
     await release(page);
   });
 
-  it("shows a step in the diagram, the states and the source, and leaves the story where it is", { tags: "gate" }, async () => {
-    const { page } = await open(vote);
+  it("shows a step in the diagram and the details, and leaves the story where it is", { tags: "gate" }, async () => {
+    const { page, complaints } = await open(vote, { at: "#view=correct" });
+    expect(await page.locator("#beside .source .marked").count()).toBe(2);
     const step = page.locator(".steps li.fault button").first();
     await step.scrollIntoViewIfNeeded();
     const before = await step.boundingBox();
     await step.click();
-    await settled(page);
-    expect(await step.getAttribute("aria-current")).toBe("step");
-    const at = (await step.locator(".time").innerText()).replace(/\.?0* ms$/, "");
-    expect(await page.locator("#event-title").innerText()).toContain(at);
-    expect(await page.locator("#states-title").innerText()).toContain(at);
-    const [from, to] = await windowOf(page);
-    expect(to).toBeGreaterThan(from);
+    await page.locator("#diagram canvas[data-window]").waitFor();
+    expect(await step.getAttribute("aria-current")).toBe("true");
+    expect(await heading(page)).toContain(await step.locator(".time").innerText());
+    expect(await page.evaluate(hiddenSelection)).toEqual([]);
     expect(await step.boundingBox()).toEqual(before);
-    await page.locator(".beside button").or(page.locator("#beside button")).first().click();
-    expect(await page.locator("#beside .source .marked").count()).toBe(2);
+    expect(complaints).toEqual([]);
     await release(page);
   });
 
-  it("opens at the moment that its address names, with filter, zoom and followed operation", async () => {
-    const { page } = await open(late);
-    await page.locator(".steps button").nth(1).click();
-    await page.getByText("nodes, messages and events that are shown").click();
-    await page.getByRole("group", { name: "also", exact: true }).getByRole("button", { name: "timers" }).click();
-    await page.locator("#diagram").getByLabel("zoom in").click();
-    await expect.poll(() => page.evaluate("location.hash")).toMatch(/event=\d+.*from=\d+&to=\d+.*without-kind=timers/);
-    // The page writes its URL 200 ms after the last change. Timers of one length fire in order, however slow the machine is.
-    await settled(page);
-    await page.evaluate("new Promise((done) => setTimeout(done, 200))");
-    const hash = String(await page.evaluate("location.hash"));
-    const seen = [await page.locator("#event-title").innerText(), await windowOf(page)] as const;
-    const again = await open(late, { at: hash });
-    await settled(again.page);
-    expect(await again.page.locator("#event-title").innerText()).toBe(seen[0]);
-    const [from, to] = await windowOf(again.page);
-    expect(Math.abs(from - seen[1][0]) + Math.abs(to - seen[1][1])).toBeLessThan(2);
-    const chip = again.page.getByRole("group", { name: "also", exact: true }).getByRole("button", { name: "timers" });
-    expect(await chip.getAttribute("aria-pressed")).toBe("false");
-    expect(again.complaints).toEqual([]);
-    await again.page.close();
-    await release(page);
-  });
-
-  it("steps through the story and the events, by buttons and keys, and marks what changed", async () => {
-    const { page } = await open(vote);
-    await page.locator(".steps button").first().click();
-    const title = page.locator("#event-title");
-    const at = await title.innerText();
-    // Two steps can have the same time.
-    for (let i = 0; i < 2; i++) await page.getByRole("button", { name: "next step of the story" }).click();
-    expect(await title.innerText()).not.toBe(at);
-    await diagram(page).focus();
-    let marked = 0;
-    for (let i = 0; i < 40 && marked === 0; i++) {
-      await page.keyboard.press("ArrowRight");
-      marked = await page.locator(".states .changed").count();
-    }
-    expect(marked).toBeGreaterThan(0);
-    expect(await page.locator(".states .changed del").first().innerText()).not.toBe("");
-    await page.keyboard.press("[");
-    await page.screenshot({ path: join(shots, "step.png") });
-    await release(page);
-  });
-
-  it.each(["stale", figure8])("keeps the state of the nodes in view beside each step at 1440 by 800: %s", async (name) => {
-    const { page } = await open(name);
-    await page.setViewportSize({ width: 1440, height: 800 });
-    const steps = await page.locator(".steps button").all();
-    for (const step of [steps[0]!, steps.at(-1)!]) {
-      await step.click();
+  it("restores the whole view from its address", async () => {
+    const { page } = await open("stale");
+    await steps(page).nth(1).click();
+    await page.keyboard.press("r");
+    await page.keyboard.press("m");
+    await page.getByLabel("zoom in").click();
+    await showTab(page, "Filter");
+    await page.getByRole("button", { name: "timers" }).click();
+    await showTab(page, "History");
+    await page.getByLabel("key", { exact: false }).last().selectOption("");
+    await page.getByRole("button", { name: "by the clock" }).click();
+    await page.getByLabel("colours").selectOption("dark");
+    await page.getByLabel("width of the story").press("ArrowRight");
+    await page.getByLabel("search").fill("leader");
+    const seen = async (): Promise<unknown[]> => {
       await settled(page);
-      const [states, story] = [(await page.locator("#states table").boundingBox())!, (await step.boundingBox())!];
-      expect(states.y).toBeGreaterThan(0);
-      expect(states.y + states.height).toBeLessThanOrEqual(800);
-      expect(states.x).toBeGreaterThan(story.x + story.width);
-    }
-    await page.screenshot({ path: join(shots, `states-${name}.png`) });
+      const shown = [
+        await page.locator("main").ariaSnapshot(),
+        await windowOf(page, "#history"),
+        await page.locator("canvas").boundingBox(),
+      ];
+      await showTab(page, "Diagram");
+      const diagram = [await page.locator("#view-pane").ariaSnapshot(), await windowOf(page)];
+      await showTab(page, "History");
+      return [...shown, ...diagram, await page.evaluate("getComputedStyle(document.body).backgroundColor")];
+    };
+    const before = await seen();
+    expect(await addressOf(page)).toContain("select=step-2");
+    await page.reload();
+    expect(await seen()).toEqual(before);
     await release(page);
   });
 
-  it("takes the arrow keys after a click on a step", async () => {
+  it("goes to the selection of an address that is pasted into the open page, and ignores nonsense", async () => {
+    const { page, complaints } = await open("stale", { at: "#select=step-1&diagram-range=0_100" });
+    await page.evaluate(`location.hash = "select=step-7&diagram-range=0_100"`);
+    await expect.poll(() => page.locator(".steps [aria-current] .number").innerText()).toBe("7");
+    await settled(page);
+    expect(await page.evaluate(hiddenSelection)).toEqual([]);
+    await page.evaluate(`location.hash = "select=event-x&view=none&list=none&diagram-range=9_1&left=wide&pin=step-999"`);
+    await expect.poll(() => heading(page)).toContain("is violated");
+    expect(complaints).toEqual([]);
+    await release(page);
+  });
+
+  it.each([
+    ["stale", "requestvote granted true", /RequestVoteResponse/],
+    ["counter", 'content-type {"BY":1}', /POST \/counter\/add/],
+    ["recorded", "read 2", /read -> 2/],
+  ])("searches the contents of everything, and goes from result to result: %s", async (name, query, expected) => {
+    const { page } = await open(name);
+    await page.keyboard.press("/");
+    await page.keyboard.type(query);
+    await page.keyboard.press("Enter");
+    await expect.poll(() => heading(page)).toMatch(expected);
+    await settled(page);
+    expect(await page.evaluate(hiddenSelection)).toEqual([]);
+    await page.screenshot({ path: join(shots, `search-${name}.png`) });
+    await page.keyboard.type(" nowhere");
+    await page.getByRole("tab", { name: "0 results" }).waitFor();
+    await page.keyboard.press("Escape");
+    await page.getByRole("tab", { name: "Story", exact: true }).waitFor();
+    await release(page);
+  });
+
+  it("reaches the diagram with a few presses of Tab, and keeps the keys working after a link is followed", async () => {
     const { page } = await open(figure8);
-    const current = () => page.locator(".steps [aria-current] .number").allInnerTexts();
-    const said = () => page.locator("#event .said").innerText();
-    await page.locator(".steps button").nth(1).click();
-    await page.keyboard.press("ArrowDown");
-    await expect.poll(current).toEqual(["3"]);
-    await page.keyboard.press("ArrowUp");
-    await expect.poll(current).toEqual(["2"]);
-    for (const key of ["ArrowRight", "ArrowLeft"]) {
-      const before = await said();
+    let presses = 0;
+    for (; presses < 50 && (await page.locator("canvas:focus").count()) === 0; presses++) await page.keyboard.press("Tab");
+    expect(presses).toBeLessThan(35);
+    await page.getByRole("region", { name: "Causes" }).getByRole("button").first().press("Enter");
+    await expect.poll(() => page.locator("#details-pane :focus").count()).toBe(1);
+    for (const key of ["ArrowLeft", "[", "]"]) {
+      const before = await heading(page);
       await page.keyboard.press(key);
-      await expect.poll(said).not.toBe(before);
+      await expect.poll(() => heading(page)).not.toBe(before);
     }
+    await page.getByRole("tab", { name: "Diagram" }).press("ArrowLeft");
+    await page.getByLabel("the scenario", { exact: true }).waitFor();
     await release(page);
   });
 });

@@ -5,7 +5,8 @@ import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Page } from "playwright-core";
 
 import { afterAll, beforeAll, vi } from "vitest";
-import { folder, listOfPages, pathOf } from "./examples.ts";
+import { provideAppPages } from "./app-pages.ts";
+import { appOf, folder, listOfPages, pathOf } from "./examples.ts";
 
 export const executable = process.env["SEEDQUAKE_CHROMIUM"] ?? "/usr/bin/chromium";
 export const missing = existsSync(executable)
@@ -56,6 +57,7 @@ interface Opened {
 interface How {
   readonly dark?: boolean;
   readonly phone?: boolean;
+  readonly size?: { readonly width: number; readonly height: number };
   /** For measurements, which must not profit from the caches of earlier pages. */
   readonly newTab?: boolean;
   /** What stands behind "#" in the address. */
@@ -99,8 +101,10 @@ export async function release(page: Page): Promise<void> {
 }
 
 export async function open(name: string, how: How = {}): Promise<Opened> {
+  const app = appOf(name);
+  if (app !== undefined) await provideAppPages(app);
   const page = how.newTab === true ? await browser.newPage() : (idleTabs.pop() ?? (await newRecordingTab()));
-  await page.setViewportSize(how.phone === true ? { width: 390, height: 844 } : { width: 1280, height: 800 });
+  await page.setViewportSize(how.phone === true ? { width: 390, height: 844 } : (how.size ?? { width: 1280, height: 800 }));
   await page.emulateMedia({ colorScheme: how.dark === true ? "dark" : "light" });
   page.setDefaultTimeout(180_000);
   const complaints: string[] = [];
@@ -121,6 +125,6 @@ export async function open(name: string, how: How = {}): Promise<Opened> {
   };
   await page.goto(`${pathToFileURL(pathOf(name)).href}${how.at ?? ""}`);
   await page.locator("h1").waitFor();
-  if (!name.startsWith("suite")) await page.locator("canvas[data-window]").first().waitFor();
+  await page.locator("canvas:not([data-window])").waitFor({ state: "detached" });
   return { page, complaints, worked };
 }

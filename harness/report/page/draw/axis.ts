@@ -150,7 +150,7 @@ function clampWindow({ from, to }: Window, total: number): Window {
 /** Brings a place into the window, when it is not there or close to its edge. */
 export function scrollIntoWindow(window: Window, total: number, place: number): Window {
   const width = window.to - window.from;
-  const edge = width * 0.08;
+  const edge = width * 0.02;
   if (place >= window.from + edge && place <= window.to - edge) return window;
   return clampWindow({ from: place - width / 2, to: place + width / 2 }, total);
 }

@@ -1,9 +1,11 @@
 /** Draws the space-time diagram: lanes, faults behind them, messages between them, and a sign for everything that happens at a node. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { handlerOf } from "../../html/handlers.ts";
 import type { FaultBand } from "../../html/model.ts";
 import { cut } from "../../words/text.ts";
-import type { Pick, Surface } from "../board.tsx";
+import type { Drawing, Point, Surface } from "../board.tsx";
+import { recordOf } from "../causes.ts";
 import { label, type Operations } from "../describe.ts";
 import type { MarkedOperation } from "../disputed.ts";
 import { type Filter, shows, showsMessage } from "../filter.ts";
@@ -19,7 +21,7 @@ import { drawMessage } from "./messages.ts";
 import { font, line } from "./pen.ts";
 import { drawProfileNames, drawProfiles } from "./profiles.ts";
 import { drawOperation, drawSign } from "./signs.ts";
-import { drawStepNumbers } from "./step-numbers.ts";
+import { drawStepNumbers, laneOfStep } from "./step-numbers.ts";
 import { drawWaits } from "./waits.ts";
 
 export interface Scene extends Frame {
@@ -32,23 +34,26 @@ export interface Scene extends Frame {
   readonly filter: Filter;
   /** The highlighted records; all others are faded. */
   readonly lit: ReadonlySet<number> | undefined;
-  readonly cursor: number;
+  /** The selected record, and the selected time. A step may have no record. */
+  readonly cursor: number | undefined;
+  readonly cursorUs: number | undefined;
   /** The story's steps, by their records. */
   readonly steps: ReadonlyMap<number, number>;
   readonly story?: readonly { readonly who: string }[];
 }
 
-/** Lanes that are drawn, and how high everything is. */
+/** Lanes that are drawn, and how high everything is. The lanes share the `room`, in pixels, as long as they stay readable. */
 export function layout(
   view: View,
   filter: Filter,
   faults: readonly FaultBand[],
+  room: number,
 ): { lanes: number[]; laneHeight: number; strips: FaultBand[][]; top: number; height: number } {
   const lanes = view.lanes.flatMap(({ id }, lane) => (filter.nodes.has(id) ? [] : [lane]));
   const strips = rowsOf(faults);
   const top = ticksHeight + strips.length * stripHeight + 12;
-  const laneHeight = lanes.length > 9 ? 40 : lanes.length > 6 ? 48 : 60;
-  return { lanes, laneHeight, strips, top, height: top + lanes.length * laneHeight + 10 };
+  const laneHeight = Math.max(40, Math.min(90, Math.floor((room - top - 10) / Math.max(1, lanes.length))));
+  return { lanes, laneHeight, strips, top, height: Math.max(room, top + lanes.length * laneHeight + 10) };
 }
 
 /** A record, or the arrival of a message. */
@@ -63,10 +68,10 @@ interface Spot {
   readonly n: number;
 }
 
-export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
+export function drawDiagram(scene: Scene, surface: Surface): Drawing<number> {
   const { view, axis, window, faults, filter, lit, gutter, cursor } = scene;
-  const { pen, width, height, colours } = surface;
-  const { lanes, laneHeight, strips, top } = layout(view, filter, faults);
+  const { pen, width, height } = surface;
+  const { lanes, laneHeight, strips, top } = layout(view, filter, faults, height);
   const x = createScale(scene, surface);
   const rowOf = new Map(lanes.map((lane, row) => [lane, row]));
   const y = (lane: number): number => top + (rowOf.get(lane) ?? 0) * laneHeight + laneHeight / 2;
@@ -84,7 +89,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   drawProfiles(view.lanes, surface, sheet);
   drawFolds(closed, surface, sheet);
   drawLanes([...scene.roles, ...view.spans], surface, sheet);
-  const isStoryOnly = view.opensWithStory && filter.hasAllMessages !== true;
+  const isStoryOnly = filter.hasAllMessages !== true;
   drawWaits(isStoryOnly ? view.waits.filter(({ isInStory }) => isInStory) : view.waits, view.laneOf, surface, sheet);
   drawOperations(scene, surface, sheet, ({ isDisputed, fromUs }) => isDisputed !== true && foldAt(closed, fromUs) === undefined);
   // Too many events to draw individually, so draw their density.
@@ -96,25 +101,42 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   drawMoments(scene, surface, sheet);
   // Last, so that nothing covers them.
   drawOperations(scene, surface, sheet, ({ isDisputed }) => isDisputed === true);
-  const current = view.records[view.placeOf.get(cursor) ?? -1];
-  if (current !== undefined) {
-    const at = x(current.atUs);
-    pen.strokeStyle = colours.accent;
-    pen.lineWidth = 1.5;
-    pen.setLineDash([]);
-    line(pen, at, ticksHeight, at, height);
-    const lane = view.laneOf.get(current.node);
-    if (lane !== undefined && rowOf.has(lane)) {
-      pen.beginPath();
-      pen.arc(at, y(lane), 10, 0, 2 * Math.PI);
-      pen.stroke();
-    }
-  }
+  const mark = drawSelection(scene, surface, sheet);
   // For tests: the positions of the labels and of the closed folds.
   const folds = closed.map(({ fromUs, toUs }) => ({ fromUs, from: x(fromUs), to: x(toUs) }));
   Object.assign(pen.canvas, { labels: sheet.labels.draw(surface), folds });
   drawGutter(scene, surface, () => drawNames(scene, surface, sheet));
-  return (px, py) => nearest(spots, segments, px, py) ?? (isDense ? nearestIn(view, shown, sheet, px, py) : undefined);
+  return {
+    mark,
+    pick: (px, py) => nearest(spots, segments, px, py) ?? (isDense ? nearestIn(view, shown, sheet, px, py) : undefined),
+  };
+}
+
+/** A line at the selected time, and a ring with a label around the selected event. Returns the place of that. */
+function drawSelection(scene: Scene, { pen, width, height, colours }: Surface, sheet: Sheet): Point | undefined {
+  const { view, cursor, cursorUs, operations, steps, story, gutter } = scene;
+  if (cursorUs === undefined) return undefined;
+  const x = sheet.x(cursorUs);
+  pen.strokeStyle = colours.accent;
+  pen.lineWidth = 1.5;
+  pen.setLineDash([]);
+  line(pen, x, ticksHeight, x, height);
+  const record = recordOf(view, cursor ?? -1);
+  const lane = record && laneOfStep(view, record, story?.[(steps.get(record.n) ?? 0) - 1]);
+  if (record === undefined || lane === undefined || !sheet.rowOf.has(lane))
+    return { x, y: record?.kind === "fault" ? sheet.top : undefined };
+  const y = sheet.y(lane);
+  pen.beginPath();
+  pen.arc(x, y, 10, 0, 2 * Math.PI);
+  pen.stroke();
+  const name = labelled.has(record.kind) ? label(record, view, operations) : view.messageOf.get(record.n)?.name;
+  // An operation has its own label below the lane of its client.
+  if (name !== undefined && view.lanes[lane]!.kind !== "client") {
+    const text = cut(name, Math.min(100, Math.floor((width - gutter) / 8)));
+    const shorter = [56, 40, 24, 12].map((length) => cut(text, length));
+    sheet.labels.add({ text, shorter, x: x - 4, y: y + 18, colour: colours.accent, weight: 0.1, strong: true, else: [[0, -4]] });
+  }
+  return { x, y };
 }
 
 /** With less room than this for each of its moments, a fold stays closed. */
@@ -167,6 +189,7 @@ function drawMessages(
   const plot = width - gutter;
   const segments: Segment[] = [];
   const faded = (...ns: readonly number[]): boolean => lit !== undefined && !ns.some((n) => lit.has(n));
+  const selected = view.messageOf.get(scene.cursor ?? -1);
   const medianWidth = Math.max(14, plot * 0.02);
   const draw = (message: Message, alpha: number): void => {
     const back = alpha < 0.2;
@@ -183,17 +206,25 @@ function drawMessages(
         arrival === undefined ? (look === "flying" ? Math.max(x1 + medianWidth, width) : x1 + medianWidth) : x(arrival.atUs);
       const n = arrival === undefined || message.arrivals[0] === arrival ? send.n : arrival.n;
       const segment = { x1, y1: y(from), x2: end, y2: y(to), n };
-      drawMessage(surface, segment, arrival?.look ?? look, message.name, !back && lit !== undefined, back ? undefined : labels);
+      drawMessage(
+        surface,
+        segment,
+        arrival?.look ?? look,
+        message.name,
+        message === selected || (!back && lit !== undefined),
+        back ? undefined : labels,
+      );
       if (!back) segments.push(segment);
     }
   };
   const [first, last] = [axis.us(window.from), axis.us(window.to)];
-  const isBack = (message: Message): boolean => faded(message.send.n, ...message.arrivals.map(({ n }) => n));
+  const isBack = (message: Message): boolean =>
+    message !== selected && faded(message.send.n, ...message.arrivals.map(({ n }) => n));
   const withAll = { ...filter, hasAllMessages: true };
   const visible = view.messages.filter(
     (message) =>
-      // What the reader has highlighted is shown, even if the story lacks it.
-      showsMessage(lit === undefined || isBack(message) ? filter : withAll, message) &&
+      // What the reader has selected or highlighted is shown, even if the story lacks it.
+      (message === selected || showsMessage(lit === undefined || isBack(message) ? filter : withAll, message)) &&
       message.send.atUs <= last &&
       lastUs(message) >= first &&
       ![message.send, ...message.arrivals].every(isFolded),
@@ -213,6 +244,7 @@ function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: reado
   const { pen, colours } = surface;
   const { x, y, labels, laneHeight } = sheet;
   const spots: Spot[] = [];
+  const toldHandlers = new Set([...steps.keys()].flatMap((n) => recordOf(view, n) ?? []).map(handlerOf));
   const stacked = new Map<string, number>();
   for (const record of records) {
     const { n, node, atUs, kind } = record;
@@ -226,12 +258,13 @@ function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: reado
     pen.globalAlpha = back ? 0.2 : 1;
     drawSign(surface, record, spot.x, spot.y);
     spots.push(spot);
-    const text = labelled.has(kind) && !back ? cut(label(record, operations), 34) : "";
+    const text = labelled.has(kind) && !back && n !== scene.cursor ? label(record, view, operations) : "";
     if (text === "") continue;
     const weighs = kind === "crash" || kind === "restart" || kind === "wipe" || kind === "disk";
-    const isInStory = steps.has(n) || steps.has(record.cause);
+    const isInStory = steps.has(n) || toldHandlers.has(handlerOf(record));
     labels.add({
-      text,
+      text: cut(text, 34),
+      ...(isInStory && { longer: cut(text, 70) }),
       x: spot.x - 4,
       y: spot.y + 15,
       colour: kind === "crash" ? colours.bad : colours.ink,
@@ -334,7 +367,7 @@ function drawMoments({ view }: Scene, { pen, height, colours }: Surface, { x, to
     line(pen, at, top - 12, at, height);
     pen.setLineDash([]);
     const text = bad ? `${record.check} is violated` : "all faults are over";
-    labels.add({ text, x: at + 5, y: height - 8, colour, weight: bad ? 0 : 4, else: [[0, -13]] });
+    labels.add({ text, x: at + 5, y: height - 8, colour, weight: bad ? 0.2 : 4, else: [[0, -13]] });
   }
 }
 

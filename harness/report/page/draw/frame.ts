@@ -42,7 +42,7 @@ export function startSheet({ gutter }: Frame, { pen, width, height, colours }: S
 
 export function drawTicks(
   { axis, window, gutter }: Frame,
-  { pen, width, height, colours }: Surface,
+  { pen, width, height, colours, ruler }: Surface,
   labelsOf: (timesUs: readonly number[]) => string[] = timeLabels,
 ): void {
   const plot = width - gutter;
@@ -54,10 +54,9 @@ export function drawTicks(
     const at = gutter + share * plot;
     pen.strokeStyle = colours.line;
     line(pen, at, ticksHeight - 4, at, height);
-    pen.fillStyle = colours.faint;
     const end = at + 3 + pen.measureText(labels[i]!).width;
     if (at < freeFrom || end > width) continue;
-    pen.fillText(labels[i]!, at + 3, 9);
+    ruler.push({ text: labels[i]!, x: at + 3 });
     freeFrom = end + 3;
   }
 }

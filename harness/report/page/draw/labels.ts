@@ -4,6 +4,10 @@ import { drawText, font, type Pen } from "./pen.ts";
 
 export interface Label {
   readonly text: string;
+  /** Takes the place of `text` if it has room once all labels are placed. It begins at the same point. */
+  readonly longer?: string;
+  /** Tried in order if `text` has no room. */
+  readonly shorter?: readonly string[];
   /** Where it begins, or its middle if it is centred; `y` is the middle of its height. */
   readonly x: number;
   readonly y: number;
@@ -59,31 +63,49 @@ export class Labels {
   /** Draws all labels that fit, and returns their positions. */
   draw(pen: Pen): PlacedLabel[] {
     const placed: PlacedLabel[] = [];
+    const labels: Label[] = [];
     for (const label of this.waiting.sort((a, b) => a.weight - b.weight)) {
       pen.pen.font = label.strong === true ? strongFont : font;
-      const half = pen.pen.measureText(label.text).width / 2;
-      const size = label.badge === true ? { w: Math.max(8, half + 5), h: 8 } : { w: half, h: textHalf };
-      for (const [dx, dy] of [[0, 0] as const, ...(label.else ?? [])]) {
-        const middle = label.x + dx + (label.centred === true ? 0 : half);
-        const angle = label.angle ?? 0;
-        const reach = size.w * Math.abs(Math.cos(angle)) + size.h * Math.abs(Math.sin(angle)) + gap;
-        const x = Math.max(this.left + reach, Math.min(this.right - reach, middle));
-        // A turned label lies along its arrow, so it cannot move inwards.
-        const maxShift = angle !== 0 ? 0 : label.anchored === true ? 12 : size.w * 2 + 4;
-        if (x > this.right || Math.abs(x - middle) > maxShift) continue;
-        const box = { text: label.text, colour: label.colour, x, y: label.y + dy, ...size, angle };
-        if (placed.some((other) => overlap(box, other))) continue;
-        placed.push(box);
-        write(pen, label, box);
-        break;
-      }
+      let box: PlacedLabel | undefined;
+      for (const text of [label.text, ...(label.shorter ?? [])]) box ??= this.placeOf(pen, { ...label, text }, placed);
+      if (box === undefined) continue;
+      placed.push(box);
+      labels.push(label);
+    }
+    for (const [i, label] of labels.entries()) {
+      pen.pen.font = label.strong === true ? strongFont : font;
+      if (label.longer !== undefined) placed[i] = this.lengthened(pen, placed[i]!, label.longer, placed);
+      write(pen, label, placed[i]!);
     }
     pen.pen.font = font;
     return placed;
   }
+
+  private placeOf({ pen }: Pen, label: Label, placed: readonly PlacedLabel[]): PlacedLabel | undefined {
+    const half = pen.measureText(label.text).width / 2;
+    const size = label.badge === true ? { w: Math.max(8, half + 5), h: 8 } : { w: half, h: textHalf };
+    for (const [dx, dy] of [[0, 0] as const, ...(label.else ?? [])]) {
+      const middle = label.x + dx + (label.centred === true ? 0 : half);
+      const angle = label.angle ?? 0;
+      const reach = size.w * Math.abs(Math.cos(angle)) + size.h * Math.abs(Math.sin(angle)) + gap;
+      const x = Math.max(this.left + reach, Math.min(this.right - reach, middle));
+      // A turned label lies along its arrow, so it cannot move inwards.
+      const maxShift = angle !== 0 ? 0 : label.anchored === true ? 12 : size.w * 2 + 4;
+      if (x > this.right || Math.abs(x - middle) > maxShift) continue;
+      const box = { text: label.text, colour: label.colour, x, y: label.y + dy, ...size, angle };
+      if (!placed.some((other) => overlap(box, other))) return box;
+    }
+    return undefined;
+  }
+
+  private lengthened({ pen }: Pen, box: PlacedLabel, text: string, placed: readonly PlacedLabel[]): PlacedLabel {
+    const w = pen.measureText(text).width / 2;
+    const long = { ...box, text, x: box.x - box.w + w, w };
+    return long.x + w + gap > this.right || placed.some((other) => other !== box && overlap(long, other)) ? box : long;
+  }
 }
 
-function write({ pen, colours }: Pen, { text, colour, badge, strong }: Label, { x, y, w, angle }: Box): void {
+function write({ pen, colours }: Pen, { colour, badge, strong }: Label, { text, x, y, w, angle }: Box): void {
   pen.save();
   pen.translate(x, y);
   pen.rotate(angle);

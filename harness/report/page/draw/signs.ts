@@ -15,6 +15,8 @@ export interface Bar {
   readonly room: number;
   /** The offset of a disputed operation's label from the bar. */
   readonly labelDy: number;
+  /** For any other operation. */
+  readonly isLabelBelow?: boolean;
 }
 
 /** In characters. */
@@ -49,18 +51,30 @@ export function drawOperation({ pen, colours }: Pen, operation: MarkedOperation,
   if (isLost) cross(pen, (from + to) / 2, y, 5);
   const x = Math.max(from, 0);
   if (isDisputed) {
-    const label = cut(text, longestLabel);
+    const label = fittedLabel(text, ({ length }) => length <= longestLabel)!;
     // Beside a neighbour's label, it may end at its bar or stand on the other side of it.
     const left = Math.min(0, to - x - label.length * 7.5);
     const others = [0, -2 * labelDy, Math.sign(labelDy) * 15].flatMap((dy) => [[0, dy] as const, [left, dy] as const]);
     labels.add({ text: label, x, y: y + labelDy, colour, weight: -1, strong: true, else: others });
   } else if (room > 40) {
-    const fits = Math.floor(room / 6);
-    const label = cut(text.length > fits ? text.replace(/ -> ok$/, "") : text, fits);
-    if (!label.endsWith("~") || label.length >= shortestCut)
-      labels.add({ text: label, x: x + 2, y: y - high - 8, colour: colours.ink, weight: 2 });
+    const label = fittedLabel(text, (one) => pen.measureText(one).width <= room);
+    if (label !== undefined)
+      labels.add({ text: label, x: x + 2, y: y + (bar.isLabelBelow ? 15 : -14), colour: colours.ink, weight: 2 });
   }
   if (outcome === "info") labels.add({ text: "?", x: to - 8, y, colour, weight: 2 });
+}
+
+/** The longest form of an operation's text that fits. Its request is cut before its result is. */
+export function fittedLabel(text: string, fits: (label: string) => boolean): string | undefined {
+  if (text.length <= longestLabel && fits(text)) return text;
+  const arrow = text.includes(" -> ") ? text.indexOf(" -> ") : text.length;
+  const [request, result] = [text.slice(0, arrow), text.slice(arrow).replace(/^ -> ok$/, "")];
+  for (let length = longestLabel; length >= shortestCut; length -= 2) {
+    const start = cut(request, Math.max(length - result.length, length >> 1));
+    const label = cut(start + result, length);
+    if (fits(label)) return label;
+  }
+  return undefined;
 }
 
 /** The symbol of an event at a node. Each kind has its own shape. */

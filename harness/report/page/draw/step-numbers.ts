@@ -1,5 +1,6 @@
 /** Draws the numbers of the story's steps in the diagram: above the lane of their node, or above all lanes for a fault. */
 
+import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { Surface } from "../board.tsx";
 import type { View } from "../view.ts";
 import type { Sheet } from "./frame.ts";
@@ -18,17 +19,20 @@ export function drawStepNumbers(
     return record === undefined ? [] : [{ step, record }];
   });
   for (const { step, record } of found.sort((a, b) => a.record.atUs - b.record.atUs)) {
-    // A change of role has no record, so its step refers to that of any node at the same time.
-    const own = view.laneOf.get(record.node);
-    const lane =
-      own === undefined || view.lanes[own]!.kind === "storage" ? own : (view.laneOf.get(story[step - 1]?.who ?? "") ?? own);
+    const lane = laneOfStep(view, record, story[step - 1]);
     if (lane === undefined ? record.kind !== "fault" : !rowOf.has(lane)) continue;
     const [at, row] = [x(record.atUs), lane === undefined ? top - 5 : y(lane) - 16];
     const badges = rows.get(row) ?? [];
     rows.set(row, badges);
-    const last = badges.at(-1);
-    if (last !== undefined && at - last.x < (widthOf(last.numbers) + widthOf([step])) / 2) last.numbers.push(step);
-    else badges.push({ x: at, numbers: [step] });
+    let badge = { x: at, numbers: [step] };
+    // A merged badge is wider, and may reach the one before it.
+    for (
+      let last = badges.at(-1);
+      last && badge.x - last.x < (widthOf(last.numbers) + widthOf(badge.numbers)) / 2;
+      last = badges.at(-1)
+    )
+      badge = { x: badges.pop()!.x, numbers: [...last.numbers, ...badge.numbers] };
+    badges.push(badge);
   }
   for (const [row, badges] of rows)
     for (const badge of badges)
@@ -43,6 +47,12 @@ export function drawStepNumbers(
         // Onto the lane. Further up or down it would seem to belong to another node.
         else: [[0, 16]],
       });
+}
+
+/** A change of role has no record, so its step refers to that of any node at the same time. */
+export function laneOfStep(view: View, record: TraceRecord, step: { readonly who: string } | undefined): number | undefined {
+  const own = view.laneOf.get(record.node);
+  return own === undefined || view.lanes[own]!.kind === "storage" ? own : (view.laneOf.get(step?.who ?? "") ?? own);
 }
 
 /** Of a badge with its margin, in pixels. It is rather too large. */

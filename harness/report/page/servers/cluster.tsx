@@ -4,7 +4,6 @@ import type { JSX } from "preact";
 import type { FaultBand, NodePeriod, PageCluster, PageOperation } from "../../html/model.ts";
 import { cut } from "../../words/text.ts";
 import { AsTable, Bands, Times } from "../measures/chart-marks.tsx";
-import { Fold } from "../ui/fold.tsx";
 import { formatMoment, formatPeriod } from "../ui/time.ts";
 
 /** In units of the drawing. */
@@ -87,9 +86,10 @@ interface Props {
 
 export function ClusterSection(props: Props): JSX.Element {
   return (
-    <Fold id="cluster" title={props.cluster.source === "service" ? "Who served" : "Who led and who served"} isOpen={true}>
+    <section id="cluster">
+      <h2>{props.cluster.source === "service" ? "Who served" : "Who led and who served"}</h2>
       <ClusterChart {...props} />
-    </Fold>
+    </section>
   );
 }
 

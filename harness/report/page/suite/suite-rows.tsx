@@ -4,9 +4,8 @@ import type { JSX } from "preact";
 import { describeCoverage } from "../../../check/coverage.ts";
 import { countOf } from "../../../text/count.ts";
 import { groupNotes } from "../../../text/notes.ts";
-import type { SuiteFailure, SuiteRow } from "../../html/model.ts";
+import type { SuiteRow } from "../../html/model.ts";
 import { countVerdicts } from "../../words/verdicts.ts";
-import { Copyable } from "../ui/copy.tsx";
 
 const signs: Readonly<Record<string, string>> = {
   "as expected": "✓",
@@ -58,18 +57,6 @@ export function SuiteRows({ protocol, rows }: Props): JSX.Element {
   );
 }
 
-function FailureHeading({ failure }: { readonly failure: SuiteFailure }): JSX.Element {
-  return (
-    <>
-      <a href={`./${failure.folder}/report.html`}>{failure.sentence}</a>
-      <p>
-        {failure.check} is violated{failure.baseline !== undefined && <strong> ({failure.baseline})</strong>} (seed {failure.seed}
-        , run {failure.foundAfter})
-      </p>
-    </>
-  );
-}
-
 function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number }): JSX.Element {
   const {
     name,
@@ -99,7 +86,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
   const planned = faults.reduce((sum, fault) => sum + fault.planned, 0);
   const effective = faults.reduce((sum, fault) => sum + fault.effective, 0);
   const reached = goals.filter((goal) => goal.runs > 0).length;
-  const { warnings, exits, notTested, routine } = groupNotes(notes);
+  const { warnings, listed, notTested, routine } = groupNotes(notes);
   const p95 = metrics.latency.p95;
   return (
     <tr class={verdict === "known" || verdict === "passed" ? "unknown" : good ? "valid" : "invalid"}>
@@ -110,19 +97,14 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
           {mutant !== undefined && `mutant ${mutant}, `}
           {file}
         </p>
-        {failures.map((failure) => (
-          <div key={failure.seed} class="failure">
-            <FailureHeading failure={failure} />
-            <p class="faint">
-              {failure.sizes}
-              {failure.otherSeeds > 0 && `; ${failure.otherSeeds} more seeds`};{" "}
-              <a href={`./${failure.folder}/story.txt`}>story</a> <a href={`./${failure.folder}/timeline.txt`}>timeline</a>{" "}
-              <a href={`./${failure.folder}/counterexample.yaml`}>scenario</a>
-            </p>
-            <Copyable what={`replay seed ${failure.seed}`} text={failure.replay} />
-          </div>
+        {failures.map(({ folder, check, seed }) => (
+          <p key={folder}>
+            <a href={`./${folder}/report.html`}>
+              {check} is violated (seed {seed})
+            </a>
+          </p>
         ))}
-        {(!good || verdict === "passed") && failures.length === 0 && <p>{reason}</p>}
+        {verdict === "passed" && failures.length === 0 && <p>{reason}</p>}
         {row.objections?.map((text) => (
           <p key={text}>{text}</p>
         ))}
@@ -132,10 +114,8 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
             <strong>Warning:</strong> {text}
           </p>
         ))}
-        {exits.map((text) => (
-          <p key={text}>
-            <strong>Unplanned exit:</strong> {text}
-          </p>
+        {listed.map((text) => (
+          <p key={text}>{text}</p>
         ))}
         {coverage !== undefined && <p>Tested: {describeCoverage(coverage)}</p>}
         {code !== undefined && (

@@ -1,13 +1,15 @@
-/** The page of a suite: scenarios by protocol, failures first and linked, then the other reports in the folder. */
+/** The page of a suite: its failures, its scenarios by protocol, and then the other reports in the folder. */
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
 import type { OtherReport, SuitePage, SuiteRow } from "../../html/model.ts";
 import { describeCaveats } from "../../servers/words/overview.ts";
 import { count } from "../../words/text.ts";
 import { ComparisonSection, maxDrawnCases } from "../servers/disruptions/comparison.tsx";
 import { DisruptionsSection } from "../servers/disruptions/table.tsx";
+import { ThemeChoice } from "../ui/theme.tsx";
+import { useFlag, useText } from "../ui/use-address.ts";
 import { CoverageSection } from "./coverage.tsx";
+import { Failures } from "./failures.tsx";
 import { SuiteRows } from "./suite-rows.tsx";
 
 /** What is read first. */
@@ -24,11 +26,42 @@ function textOf(row: SuiteRow): string {
   return JSON.stringify(row, (key, value) => (key === "strip" ? undefined : value)).toLowerCase();
 }
 
+function Header({ page }: { readonly page: SuitePage }): JSX.Element {
+  const { scenarios, notRun, skipped, baseSeed, interrupted } = page;
+  const verdicts = [...Map.groupBy(scenarios, ({ verdict }) => verdict)]
+    .sort(([a], [b]) => ranks.indexOf(a) - ranks.indexOf(b))
+    .map(([verdict, all]) => `${all.length} ${verdict}`);
+  const disruptions = scenarios.flatMap((row) => row.disruptions?.rows ?? []);
+  const caveats = describeCaveats(disruptions);
+  // Known failures, missed mutants and allowed losses do not fail the suite, but they are no success either.
+  const isExpected = scenarios.length > 0 && scenarios.every(({ verdict }) => verdict === "as expected");
+  const passClass = isExpected && disruptions.every(({ result }) => result !== "bad") ? "valid" : "unknown";
+  const violations = scenarios.flatMap(({ failures }) => failures).length;
+  return (
+    <header class={scenarios.every(({ good }) => good) && skipped?.hasError !== true ? passClass : "invalid"}>
+      <h1>
+        {page.title}: {verdicts.join(", ") || "nothing ran"}
+        {notRun !== undefined && `, ${notRun.scenarios.length} not run`}
+        {skipped !== undefined && `; ${skipped.counts}`}
+        {interrupted && " (interrupted)"}
+      </h1>
+      {caveats !== "" && <p class="caveats">{caveats}</p>}
+      <p class="faint">
+        {count(
+          scenarios.reduce((sum, { runs }) => sum + runs, 0),
+          "run",
+        )}
+        {violations > 0 && `, ${count(violations, "violation")} found`}, base seed {baseSeed}
+      </p>
+    </header>
+  );
+}
+
 export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
-  const { scenarios, notRun, skipped, others = [], timing, baseSeed, interrupted } = page;
-  const [text, setText] = useState("");
-  const [only, setOnly] = useState(false);
-  const [isSlowest, setSlowest] = useState(false);
+  const { scenarios, others = [], timing } = page;
+  const [text, setText] = useText("search");
+  const [only, setOnly] = useFlag("unexpected");
+  const [isSlowest, setSlowest] = useFlag("slowest");
   const has = (some: string): boolean =>
     text
       .toLowerCase()
@@ -38,35 +71,12 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
     .map((row, i): Row => ({ row, wallMs: timing.wallMs[i] ?? 0, text: textOf(row) }))
     .filter((one) => has(one.text) && (!only || one.row.verdict !== "as expected"));
   const rank = ({ row }: Row): number => ranks.indexOf(row.verdict);
-  rows.sort((a, b) => (isSlowest ? b.wallMs - a.wallMs : rank(a) - rank(b)));
+  rows.sort((a, b) => (isSlowest ? b.wallMs - a.wallMs : rank(a) - rank(b) || b.row.failures.length - a.row.failures.length));
   const groups = isSlowest ? [["", rows] as const] : [...Map.groupBy(rows, ({ row }) => row.protocol)];
   const found = others.filter((other) => has(JSON.stringify(other).toLowerCase()));
-  const verdicts = [...Map.groupBy(scenarios, ({ verdict }) => verdict)]
-    .sort(([a], [b]) => ranks.indexOf(a) - ranks.indexOf(b))
-    .map(([verdict, all]) => `${all.length} ${verdict}`);
-  const disruptions = scenarios.flatMap((row) => row.disruptions?.rows ?? []);
-  const caveats = describeCaveats(disruptions);
-  // Known failures, missed mutants and allowed losses do not fail the suite, but they are no success either.
-  const isExpected = scenarios.length > 0 && scenarios.every(({ verdict }) => verdict === "as expected");
-  const passClass = isExpected && disruptions.every(({ result }) => result !== "bad") ? "valid" : "unknown";
   return (
     <main>
-      <header class={scenarios.every(({ good }) => good) && skipped?.hasError !== true ? passClass : "invalid"}>
-        <h1>
-          {page.title}: {verdicts.join(", ") || "nothing ran"}
-          {notRun !== undefined && `, ${notRun.scenarios.length} not run`}
-          {skipped !== undefined && `; ${skipped.counts}`}
-          {interrupted && " (interrupted)"}
-        </h1>
-        {caveats !== "" && <p class="caveats">{caveats}</p>}
-        <p class="faint">
-          {count(
-            scenarios.reduce((sum, { runs }) => sum + runs, 0),
-            "run",
-          )}
-          , base seed {baseSeed}
-        </p>
-      </header>
+      <Header page={page} />
       <div class="toolbar">
         <label>
           search <input type="search" value={text} onInput={(event) => setText(event.currentTarget.value)} />
@@ -82,7 +92,9 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
         <span class="faint" aria-live="polite">
           {rows.length} of {scenarios.length}
         </span>
+        <ThemeChoice />
       </div>
+      <Failures rows={rows.map(({ row }) => row)} />
       <Tables page={page} shown={rows.map(({ row }) => row)} />
       {groups.map(([protocol, own]) => (
         <SuiteRows key={protocol} protocol={protocol} rows={own} />

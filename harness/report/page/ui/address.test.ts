@@ -1,29 +1,40 @@
-/** Links to a moment, and label overlap. */
+/** The fields of an address, the command of a moved report, and label overlap. */
 
 import { describe, expect, it } from "vitest";
 import { type Box, overlap } from "../draw/labels.ts";
-import { nothingHidden } from "../filter.ts";
-import { type Address, readAddress, writeAddress } from "./address.ts";
+import { numberIn, readRange, withChanges, writeRange } from "./address.ts";
+import { movedCommand } from "./moved-command.ts";
 
 describe("an address", () => {
-  const whole: Address = {
-    event: 42.5,
-    from: 1_000,
-    to: 9_000,
-    axis: "clock",
-    operation: "probe-c1-0",
-    filter: { nodes: new Set(["n3"]), names: new Set(["request write & more"]), groups: new Set(["timers"]) },
-  };
-
-  it("restores the view", () => {
-    expect(readAddress(writeAddress(whole))).toEqual(whole);
-    expect(readAddress(writeAddress({ event: 7, filter: nothingHidden }))).toEqual({ event: 7, filter: nothingHidden });
+  it("keeps the fields that do not change, and any text in those that do", () => {
+    const names = ["request write & more", "a=b#c"];
+    const changed = withChanges(new URLSearchParams("select=step-3&view=history"), { view: undefined, key: "", without: names });
+    expect([...new URLSearchParams(String(changed))]).toEqual([
+      ["select", "step-3"],
+      ["key", ""],
+      ...names.map((name) => ["without", name]),
+    ]);
   });
 
-  it("is undefined for a section anchor, and ignores unknown parameters", () => {
-    expect(readAddress("#measures")).toBeUndefined();
-    expect(readAddress("#event=x&from=9&to=1&without-kind=cats")).toEqual({ filter: nothingHidden });
-    expect(writeAddress({ filter: nothingHidden })).toBe("");
+  it("restores a range, and ignores one that is not on the axis", () => {
+    expect(readRange(writeRange({ from: 1.25, to: 900 }), 800)).toEqual({ from: 1.25, to: 800 });
+    for (const text of [undefined, "", "9_1", "x_5", "_5", "-1_5", "800_900"]) expect(readRange(text, 800)).toBeUndefined();
+    expect(["", " ", "1e999", "4.5"].map(numberIn)).toEqual([undefined, undefined, undefined, 4.5]);
+  });
+});
+
+describe("the command of a report", () => {
+  const file = { written: "my reports/a-1/counterexample.yaml", link: "./counterexample.yaml" };
+  const command = `npx seedquake replay "${file.written}" --until 5ms`;
+
+  it.each([
+    ["file:///home/me/artifact/a-1/report.html#select=step-2", "/home/me/artifact/a-1/counterexample.yaml"],
+    ["file:///C:/Users/me/reports%20(1)/a-1/report.html", '"C:/Users/me/reports (1)/a-1/counterexample.yaml"'],
+    ["file://nas/ci/a-1/report.html", "//nas/ci/a-1/counterexample.yaml"],
+    ["file:///tmp/%C3%A9%60id%60$&/report.html", "'/tmp/é`id`$&/counterexample.yaml'"],
+    ["https://ci.example/job/7/a-1/report.html", `"${file.written}"`],
+  ])("names its file as seen from %s", (url, path) => {
+    expect(movedCommand(command, file, url)).toBe(`npx seedquake replay ${path} --until 5ms`);
   });
 });
 

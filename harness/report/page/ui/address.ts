@@ -1,60 +1,30 @@
-/** The view state as a URL fragment, so that a link restores the view, even for a local file. */
+/** The fields of the page's URL fragment, which hold the whole view: "#step=3&view=history&without=n3". */
 
-import { type Filter, type FilterGroup, groupNames, nothingHidden } from "../filter.ts";
+/** New values by the names of their fields. Undefined removes a field. */
+export type Changes = Readonly<Record<string, string | readonly string[] | undefined>>;
 
-export interface Address {
-  /** The record at the cursor. */
-  readonly event?: number;
-  /** What the diagram shows, in microseconds. */
-  readonly from?: number;
-  readonly to?: number;
-  readonly axis?: "events" | "clock";
-  /** The operation that is followed. */
-  readonly operation?: string;
-  readonly filter: Filter;
-}
-
-/** "#event=42&from=1000&to=9000&without=n3". Defaults are omitted. */
-export function writeAddress({ event, from, to, axis, operation, filter }: Address): string {
-  const fields = new URLSearchParams();
-  if (event !== undefined) fields.set("event", String(event));
-  if (from !== undefined && to !== undefined) {
-    fields.set("from", String(Math.round(from)));
-    fields.set("to", String(Math.round(to)));
+export function withChanges(fields: URLSearchParams, changes: Changes): URLSearchParams {
+  const next = new URLSearchParams(fields);
+  for (const [name, values = []] of Object.entries(changes)) {
+    next.delete(name);
+    for (const value of [values].flat()) next.append(name, value);
   }
-  if (axis === "clock") fields.set("axis", axis);
-  if (operation !== undefined) fields.set("operation", operation);
-  for (const node of filter.nodes) fields.append("without", node);
-  for (const name of filter.names) fields.append("without-message", name);
-  for (const group of filter.groups) fields.append("without-kind", group);
-  if (filter.hasAllMessages === true) fields.set("messages", "all");
-  const text = fields.toString();
-  return text === "" ? "" : `#${text}`;
+  return next;
 }
 
-/** Undefined for an empty fragment or a section anchor. Unknown parameters are ignored. */
-export function readAddress(hash: string): Address | undefined {
-  if (!hash.includes("=")) return undefined;
-  const fields = new URLSearchParams(hash.replace(/^#/, ""));
-  const number = (name: string): number | undefined => {
-    const text = fields.get(name);
-    const value = Number(text);
-    return text === null || text === "" || !Number.isFinite(value) ? undefined : value;
-  };
-  const [event, from, to] = [number("event"), number("from"), number("to")];
-  const operation = fields.get("operation");
-  const kinds = fields.getAll("without-kind").filter((kind): kind is FilterGroup => groupNames.some((name) => name === kind));
-  const filter = {
-    nodes: new Set(fields.getAll("without")),
-    names: new Set(fields.getAll("without-message")),
-    groups: new Set(kinds),
-  };
-  const chosen = filter.nodes.size + filter.names.size + filter.groups.size === 0 ? nothingHidden : filter;
-  return {
-    ...(event === undefined ? {} : { event }),
-    ...(from === undefined || to === undefined || from >= to ? {} : { from, to }),
-    ...(fields.get("axis") === "clock" ? { axis: "clock" } : {}),
-    ...(operation === null ? {} : { operation }),
-    filter: fields.get("messages") === "all" ? { ...chosen, hasAllMessages: true } : chosen,
-  };
+/** Undefined for anything but a finite number, since anybody can edit an address. */
+export function numberIn(text: string | undefined): number | undefined {
+  return text?.trim() && Number.isFinite(Number(text)) ? Number(text) : undefined;
+}
+
+/** A part of an axis as "120.5_800". */
+export function writeRange({ from, to }: { readonly from: number; readonly to: number }): string {
+  return [from, to].map((place) => Number(place.toFixed(3))).join("_");
+}
+
+/** Undefined unless the range begins on an axis of this length. */
+export function readRange(text: string | undefined, total: number): { from: number; to: number } | undefined {
+  const [from, to] = (text ?? "").split("_").map(numberIn);
+  if (from === undefined || to === undefined || from < 0 || from >= Math.min(to, total)) return undefined;
+  return { from, to: Math.min(to, total) };
 }

@@ -1,41 +1,59 @@
-/** Keeps the view state in the page's URL, so that a link to it can be copied at any time. */
+/**
+ * Keeps the state of the view in the page's URL, and nowhere else. So a reload or a link restores all of it, and an address that is pasted into
+ * an open page takes effect at once. A component reads the fields that it needs, and is rendered again when one of them changes.
+ */
 
-import { useCallback, useEffect, useRef } from "preact/hooks";
-import { type Address, writeAddress } from "./address.ts";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { type Changes, withChanges } from "./address.ts";
 
-/** URL updates are delayed, so that they do not happen on every frame. */
-const addressMs = 200;
+/** Browsers limit how often a page may replace its URL, and dragging changes the view with every frame. */
+const delayMs = 200;
 
-/** The events that count as user interaction. */
-const touches = ["pointerdown", "click", "keydown", "wheel"] as const;
+let fields = new URLSearchParams(location.hash.slice(1));
+let timer: ReturnType<typeof setTimeout> | undefined;
+const listeners = new Set<() => void>();
 
-type Viewport = Required<Pick<Address, "from" | "to" | "axis">>;
+function publish(next: URLSearchParams): void {
+  clearTimeout(timer);
+  fields = next;
+  for (const listener of listeners) listener();
+}
 
-/** Returns the callback through which the diagram reports its viewport. */
-export function useAddress(address: Address): (shown: Viewport) => void {
-  const shown = useRef<Viewport | undefined>(undefined);
-  const timer = useRef<number | undefined>(undefined);
-  const isTouched = useRef(false);
-  const latest = useRef(address);
-  latest.current = address;
-  const write = useCallback((): void => {
-    clearTimeout(timer.current);
-    timer.current = setTimeout(() => {
-      // Until the user interacts, the URL needs no fragment.
-      if (!isTouched.current) return;
-      history.replaceState(null, "", writeAddress({ ...latest.current, ...shown.current }) || location.pathname);
-    }, addressMs) as unknown as number;
-  }, []);
-  useEffect(() => {
-    const touch = (): void => {
-      isTouched.current = true;
-    };
-    for (const kind of touches) document.addEventListener(kind, touch, { capture: true, once: true });
-    return () => touches.forEach((kind) => void document.removeEventListener(kind, touch, { capture: true }));
-  }, []);
-  useEffect(write, [address.event, address.operation, address.filter]);
-  return useCallback((now: Viewport): void => {
-    shown.current = now;
-    write();
-  }, []);
+addEventListener("hashchange", () => publish(new URLSearchParams(location.hash.slice(1))));
+
+export function changeAddress(changes: Changes): void {
+  publish(withChanges(fields, changes));
+  timer = setTimeout(() => history.replaceState(null, "", `#${fields}`), delayMs);
+}
+
+/** For event handlers, which need no subscription. */
+export function fieldNow(name: string): string | undefined {
+  return fields.get(name) ?? undefined;
+}
+
+/** All values of a field. The list keeps its identity until they change. */
+export function useValues(name: string): readonly string[] {
+  const read = (): string => JSON.stringify(fields.getAll(name));
+  const [, setSeen] = useState(read);
+  useLayoutEffect(() => {
+    const listener = (): void => setSeen(read());
+    listeners.add(listener);
+    listener();
+    return () => void listeners.delete(listener);
+  }, [name]);
+  return useMemo(() => fields.getAll(name), [read()]);
+}
+
+export function useField(name: string): string | undefined {
+  return useValues(name)[0];
+}
+
+/** A checkbox or a toggle. */
+export function useFlag(name: string): [boolean, (isSet: boolean) => void] {
+  return [useField(name) !== undefined, (isSet) => changeAddress({ [name]: isSet ? "yes" : undefined })];
+}
+
+/** A text that is empty by default. */
+export function useText(name: string): [string, (text: string) => void] {
+  return [useField(name) ?? "", (text) => changeAddress({ [name]: text || undefined })];
 }

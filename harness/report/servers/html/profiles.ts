@@ -31,11 +31,12 @@ export function withoutPageMoments<Period extends { readonly selector: string }>
 
 const verbs: Partial<Record<PageFact, string>> = { "storage-read": "reads", "storage-abort": "fails to write" };
 
-/** Gives a tab's fact its sentence and its line, and moves a transaction to the lane of its storage. */
+/** Gives a tab's fact its sentence, its line and its contents, and moves a transaction to the lane of its storage. */
 export function asDrawn(record: TraceRecord): TraceRecord {
   if (!isTabFact(record)) return record;
   const { page, ...fact } = record;
-  const worded = { ...fact, name: page.text, data: {}, ...(page.line !== undefined && { site: page.line }) };
+  const { text, line, contents } = page;
+  const worded = { ...fact, name: text, data: {}, ...(line !== undefined && { site: line }), ...(contents && { contents }) };
   if (page.stores === undefined) return worded;
   // A label has room only for the beginning.
   const summary = `${fact.node} ${verbs[fact.name] ?? "writes"} ${page.stores.join(", ") || "its database"}`;
