@@ -71,21 +71,27 @@ function searchGaps({ scenario, workload, world }: Prepared): readonly string[] 
   return workload.searchGaps?.(scenario.workload.settings, { can, role, nodes }) ?? [];
 }
 
+const rejoinNote = notTested(
+  "the return of a removed server, because none was added again; `tolerated` tries that with `supports: [membership, rejoin]`",
+);
+
 /** A campaign with a violation has no such note, as its runs may have ended before their changes did. */
 function membershipNotes({ settleUs }: Scenario, { valid, invalid, metrics: { membership } }: Outcome): string[] {
   if (membership === undefined || valid === 0 || invalid > 0) return [];
-  const { accepted, overlapped, refused, open, stuck, stuckSeed } = membership;
+  const { accepted, overlapped, rejoined, refused, open, stuck, stuckSeed } = membership;
   const others = `${refused} refused, ${open} without a known outcome`;
   const counts =
     accepted === 0
       ? notTested(`membership, because no change was accepted (${others})`)
       : `membership changes: ${accepted} accepted, of which ${overlapped} overlapped a fault; ${others}`;
-  if (stuck === 0) return [counts];
+  const gaps = accepted > 0 && rejoined === 0 ? [rejoinNote] : [];
+  if (stuck === 0) return [counts, ...gaps];
   return [
     warning(
       `${countOf(stuck, "membership change")} still had no outcome ${formatUs(settleUs)} after all faults had ended, as \`replay\` shows with \`--seed ${stuckSeed}\`. Either the cluster can no longer complete a change, or it does not accept a repeated request for one that is already in effect`,
     ),
     counts,
+    ...gaps,
   ];
 }
 

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
-import { thoroughnessSentence } from "../report/reporters/confidence.ts";
+import { budgetSentence, thoroughnessSentence } from "../report/reporters/confidence.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
 import { runInProcess } from "./in-process.ts";
@@ -28,6 +28,14 @@ describe("what quiet runs rule out", () => {
 
   it("is not stated of a few runs, which only rule out that every run fails", () => {
     expect(thoroughnessOf(load(), 5)).toBeUndefined();
+  });
+
+  it("comes with the time that it takes to rule out a rare bug, unless the campaign has done so", () => {
+    const quiet = runInProcess(load(), catalogue, { runs: 6 });
+    const sentenceAt = (wallMs: number) => budgetSentence({ ...quiet, timing: { wallMs, workers: 1 } });
+    expect(sentenceAt(170)).toBe("ruling out one that shows in 1 of 2000 runs takes 6000 runs: about `--time 3m` at this speed");
+    expect([12, 30_000].map((wallMs) => /--time (\w+)/.exec(sentenceAt(wallMs)!)![1])).toEqual(["20s", "9h"]);
+    expect(budgetSentence({ ...quiet, thoroughness: thoroughnessOf(load(), 6_000)! })).toBeUndefined();
   });
 
   it("is part of a campaign without a violation, and of no other", () => {

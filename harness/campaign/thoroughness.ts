@@ -15,6 +15,11 @@ export function hasIndependentRuns(scenario: Scenario): boolean {
   return scenario.explicit === undefined && !enumerates(scenario) && !dependent.has(strategyOf(scenario));
 }
 
+/** How many runs without a violation rule out a bug that fails one run in `oneIn`. See `thoroughnessOf`. */
+export function runsToRuleOut(oneIn: number): number {
+  return 3 * oneIn;
+}
+
 /**
  * What runs without a violation rule out. Each seed generates a run of its own, so a bug that fails a share p of all runs stays hidden in n of them
  * with a probability of (1 - p)^n. That is 5 % for p = 3 / n. How likely the next runs are to find something does not follow from it: that
@@ -24,5 +29,5 @@ export function thoroughnessOf(scenario: Scenario, quietRuns: number): Campaign[
   // These runs only repeat the requests that the search chose, so they say nothing about a bug that needs others.
   if (scenario.workload.name === "api") return undefined;
   if (!hasIndependentRuns(scenario) || scenario.expect.kind !== "valid" || quietRuns < fewestRuns) return undefined;
-  return { oneIn: Math.floor(quietRuns / 3), certaintyPercent: 95 };
+  return { oneIn: Math.floor(quietRuns / runsToRuleOut(1)), certaintyPercent: 95 };
 }

@@ -3,6 +3,9 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { ChangeOrder, Occasion } from "../sim/model/membership.ts";
+import { formatUs } from "../text/units.ts";
+import { durations } from "../text/units-schema.ts";
+import { checkUs, generateUs } from "./amount.ts";
 import type { Cluster, Fault, Problem } from "./fault.ts";
 import { applyToEach, type NodeFaultItem, nodeFault } from "./node-fault.ts";
 import {
@@ -21,9 +24,18 @@ interface Options {
   readonly min?: number | undefined;
   readonly "shut-down"?: boolean | undefined;
   readonly retry?: boolean | undefined;
+  readonly rejoin?: boolean | undefined;
+  readonly "rejoin-after"?: string | undefined;
 }
 
-type Own = { readonly waitFor?: Occasion; readonly min?: number; readonly shutsDown?: boolean; readonly retry?: false };
+type Own = {
+  readonly waitFor?: Occasion;
+  readonly min?: number;
+  readonly shutsDown?: boolean;
+  readonly retry?: false;
+  readonly rejoins?: false;
+  readonly rejoinAfterUs?: number;
+};
 type Kind = ChangeOrder["kind"];
 
 const waitFor = z
@@ -47,6 +59,39 @@ const retry = z
   .describe("false: a request that gets no response is repeated only when the faults have ended (default: true)")
   .optional();
 
+const rejoin = z
+  .boolean({ error: "expected true or false" })
+  .describe("whether the server may be one that was removed (default: true if the item names its servers, and false for `any`)")
+  .optional();
+
+const rejoinAfter = durations
+  .describe("the server is added again this long after its removal was accepted, or after a random time from this range")
+  .optional();
+
+const optionsOf = {
+  add: { rejoin },
+  remove: { min, "shut-down": shutDown, "rejoin-after": rejoinAfter },
+  replace: { "shut-down": shutDown },
+};
+
+/** Whether the target lists its servers, instead of leaving the choice to the plan. */
+function namesServers(value: Target, { servers }: Cluster): boolean {
+  return [value].flat().every((name) => servers.some(({ id }) => id === name));
+}
+
+function generateOwn(kind: Kind, item: Options, value: Target, cluster: Cluster): fc.Arbitrary<Own> {
+  const addsOnlySpares = kind === "add" && !(item.rejoin ?? namesServers(value, cluster));
+  const own: Own = {
+    ...(item["wait-for"] && { waitFor: item["wait-for"] }),
+    ...(item.min !== undefined && { min: item.min }),
+    ...(item["shut-down"] !== undefined && { shutsDown: item["shut-down"] }),
+    ...(item.retry === false && { retry: false }),
+    ...(addsOnlySpares && { rejoins: false }),
+  };
+  const after = item["rejoin-after"];
+  return after === undefined ? fc.constant(own) : generateUs(after).map((rejoinAfterUs) => ({ ...own, rejoinAfterUs }));
+}
+
 function membershipFault<const K extends Kind>(
   kind: K,
   described: { readonly doc: string; readonly whose: string; readonly examples: readonly string[] },
@@ -58,29 +103,26 @@ function membershipFault<const K extends Kind>(
     effect: "the change was accepted; in a run that fails, a server received the request",
     lasts: "moment",
     traits: { changesMembers: true },
-    options: { "wait-for": waitFor, ...(kind === "remove" && { min }), ...(kind !== "add" && { "shut-down": shutDown }), retry },
+    options: { "wait-for": waitFor, ...optionsOf[kind], retry },
+    check: (item) => checkUs(item["rejoin-after"], "rejoin-after"),
     checkTarget: (value, cluster) => checkChange(kind, value, cluster),
     generateTarget: (value, cluster) => generateChoice(choiceFor(kind, value, cluster)),
-    draw: (item) =>
-      fc.constant({
-        ...(item["wait-for"] && { waitFor: item["wait-for"] }),
-        ...(item.min !== undefined && { min: item.min }),
-        ...(item["shut-down"] !== undefined && { shutsDown: item["shut-down"] }),
-        ...(item.retry === false && { retry: false as const }),
-      }),
+    draw: (item, cluster) => generateOwn(kind, item, (item as NodeFaultItem<typeof word, Options>)[word], cluster),
     explicit: (own) => ({
       ...(own.waitFor && { "wait-for": own.waitFor }),
       ...(own.min !== undefined && { min: own.min }),
       ...(own.shutsDown !== undefined && { "shut-down": own.shutsDown }),
       ...(own.retry === false && { retry: false }),
+      ...(own.rejoins === false && { rejoin: false }),
+      ...(own.rejoinAfterUs !== undefined && { "rejoin-after": formatUs(own.rejoinAfterUs) }),
     }),
     milder: (params) =>
-      (["waitFor", "min", "shutsDown", "retry"] as const)
+      (["waitFor", "min", "shutsDown", "retry", "rejoinAfterUs"] as const)
         .filter((key) => params[key] !== undefined)
         .map((key) => Object.fromEntries(Object.entries(params).filter(([other]) => other !== key))),
     waitUs: () => patienceUs,
-    begin: (world, id, nodes, { min, shutsDown, retry }) =>
-      applyToEach(nodes, (server) => world.operator?.request(id, { kind, server, min, shutsDown, retry })),
+    begin: (world, id, nodes, { waitFor: _waitFor, ...own }) =>
+      applyToEach(nodes, (server) => world.operator?.request(id, { kind, server, ...own })),
   });
   return {
     ...fault,
@@ -94,8 +136,8 @@ function membershipFault<const K extends Kind>(
 }
 
 export const addServer = membershipFault("add", {
-  doc: "The operator asks the cluster to add a spare server. Nothing happens if that server is no longer a spare.",
-  whose: "the spare to add",
+  doc: "The operator asks the cluster to add a spare, or a named server that was removed, which returns with its disk. If that removal is still open, the request follows it. Nothing happens if the server is a member or has gone for good.",
+  whose: "the server to add, where `any` is a spare",
   examples: ["any", "n4"],
 });
 
@@ -117,7 +159,8 @@ function choiceFor(kind: Kind, value: Target, cluster: Cluster): Choice {
   const { membership } = cluster;
   if ("select" in choice || !membership) return choice;
   const eligible = cluster.servers.filter(
-    ({ id, role }) => role === membership.role && (kind !== "add" || membership.spares.includes(id)),
+    ({ id, role }) =>
+      role === membership.role && (kind !== "add" || membership.spares.includes(id) || namesServers(value, cluster)),
   );
   const pool = choice.pool.filter((node) => eligible.some(({ id }) => id === node));
   return value === "all" ? { pool, min: pool.length, max: pool.length } : { ...choice, pool };
@@ -139,10 +182,13 @@ export function checkChange(kind: Kind, value: Target, cluster: Cluster, word = 
   if (problems.length > 0 || membership === undefined) return problems;
   const { spares, role } = membership;
   // Shrinking may take the last spare from a run that replaces a server, and its counterexample must still load.
-  if (kind === "add" && spares.length === 0) return problem("this cluster has no spare to add; write `spare: 1` or more");
+  if (kind === "add" && spares.length === 0 && !namesServers(value, cluster))
+    return problem("this cluster has no spare to add; write `spare: 1` or more");
   const choice = choiceFor(kind, value, cluster);
   if ("select" in choice ? kind !== "add" : choice.pool.length >= choice.min && choice.wholes === undefined) return [];
   const expected =
-    kind === "add" ? `any, or one of the spares (${spares.join(", ")})` : `any, a selector, or servers of the role ${role}`;
+    kind === "add"
+      ? `any, one of the spares (${spares.join(", ")}), or the name of a server of the role ${role}`
+      : `any, a selector, or servers of the role ${role}`;
   return problem(`expected ${expected}, found ${JSON.stringify(value)}`);
 }

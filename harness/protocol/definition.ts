@@ -144,6 +144,8 @@ export interface Protocol {
   readonly ignoresWallClock?: boolean;
   /** Its nodes stay correct when a read or a write throws a DiskError. `faults: [tolerated]` then includes `full-disk` and `read-error`. */
   readonly toleratesDiskErrors?: boolean;
+  /** A removed server may be added again, under its old name and with its disk. `faults: [tolerated]` then does that, often at once. */
+  readonly toleratesRejoin?: boolean;
   /**
    * The faults that `faults: [tolerated]` leaves out, by their names, such as "partition" and "hold" for a protocol that assumes a bound on
    * delays. By default a protocol tolerates crashes, pauses, partitions, and whatever its transport can do to messages.

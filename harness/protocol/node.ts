@@ -93,7 +93,7 @@
  * If a role says `membership: true`, `faults: [tolerated]` adds and removes servers of that role. A member gets each request in
  * `onMembershipChange`, and responds as to a client: with ctx.reply once the change is committed (also if it was already in effect), with
  * ctx.fail if this request will never take effect, or with ctx.redirect. Without a response the outcome is open, and the operator asks
- * again. A removed server is never added again. It keeps running, but some runs shut it down before the final checks.
+ * again. A removed server keeps running, but some runs shut it down before the final checks. With `toleratesRejoin`, it may be added again.
  * On a server, ctx.peers and ctx.nodes() stay the initial members.
  *
  * ## Spares

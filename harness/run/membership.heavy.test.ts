@@ -61,6 +61,63 @@ it("has the same example as the guide", () => {
   expect(read("../../docs/guides/protocols.md")).toContain(source.slice(source.indexOf("type State")));
 });
 
+describe("a removed server", () => {
+  const [removal, returned] = ["{ remove-server: n3, at: 1s, shut-down: true }", ["server-removed n3", "server-added n3"]];
+
+  it.each([
+    `${removal}, { add-server: n3, at: 2s }`,
+    `${removal}, { add-server: n3, at: 1s }`,
+    "{ remove-server: n3, at: 1s, rejoin-after: 0s..500ms }",
+  ])("returns with its disk, and is not shut down: %s", (items) => {
+    const run = traced(textOf(items));
+    expect([run.verdict, accepted(run), crashed(run), run.membership?.rejoined]).toEqual(["valid", returned, [], 1]);
+  });
+
+  it("that was a spare returns only if an item names it, also in the saved run", () => {
+    const catalogue = catalogueOf();
+    const counts = ["any", "n4"].map((target) => {
+      const items = `{ add-server: any, at: 1s }, { remove-server: n4, at: 1500ms }, { add-server: ${target}, at: 2s }`;
+      const prepared = prepare(loadScenario(textOf(items, "spare: 1"), "a.yaml", catalogue), catalogue);
+      const saved = writeExplicit(asExplicit(prepared.scenario, 1, prepared.plan(1), catalogue), catalogue);
+      return [prepared, prepare(loadScenario(saved, "b.yaml", catalogue), catalogue)].map(
+        (one) => runOnce(one, 1).membership?.rejoined,
+      );
+    });
+    expect(counts).toEqual([
+      [0, 0],
+      [1, 1],
+    ]);
+  });
+
+  it("does not return while a request to remove it may still take effect", () => {
+    let removals = 0;
+    class IgnoresFirstRemoval extends Counter {
+      override onMembershipChange(request: Request<MembershipChange>): void {
+        if (removals++ > 0) super.onMembershipChange(request);
+      }
+    }
+    const run = traced(textOf("{ remove-server: n3, at: 100ms, rejoin-after: 1ms }"), using(IgnoresFirstRemoval));
+    expect(accepted(run)).toEqual(["server-removed n3"]);
+  });
+
+  it("returns under `tolerated` only if that is declared, and is otherwise listed as not tested", () => {
+    const results = [
+      campaign(textOf("tolerated"), 12),
+      campaign(textOf("tolerated"), 12, { toleratesRejoin: true }),
+      campaign(textOf("tolerated", "supports: [membership, rejoin]"), 12),
+    ].map(({ verdict, metrics, notes }) => [
+      verdict,
+      metrics.membership!.rejoined > 0,
+      /not tested: the return/.test(`${notes}`),
+    ]);
+    expect(results).toEqual([
+      ["as expected", false, true],
+      ["as expected", true, false],
+      ["as expected", true, false],
+    ]);
+  });
+});
+
 describe("faults: [tolerated]", () => {
   it("passes a correct protocol, and counts the changes", () => {
     const { verdict, notes, metrics } = campaign(textOf("tolerated"), 30);
@@ -244,7 +301,7 @@ describe("the operator", () => {
 
   it("learns the outcome of an open change after the heal", () => {
     const { trace, membership } = traced(textOf("{ pause: n1, at: 2s }, { remove-server: n2, at: 2500ms }"));
-    expect(membership).toEqual({ accepted: 1, overlapped: 1, refused: 0, open: 0, stuck: 0 });
+    expect(membership).toEqual({ accepted: 1, overlapped: 1, rejoined: 0, refused: 0, open: 0, stuck: 0 });
     const timeOf = (wanted: string): number => trace.find(({ kind }) => kind === wanted)!.atUs;
     expect(timeOf("fact")).toBeGreaterThanOrEqual(timeOf("heal"));
   });

@@ -983,7 +983,7 @@ test("every fault", () => {
     add-server
       3:24: faults[0].add-server: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a Maelstrom node or an app needs \`supports: [membership]\` in its scenario.
       4:24: faults[0].add-server: "n1" is not a node, role or selector of this cluster; expected one of server1, server2, server3, server4, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
-      4:24: faults[0].add-server: expected any, or one of the spares (server3), found "leader".
+      4:24: faults[0].add-server: expected any, one of the spares (server3), or the name of a server of the role server, found "leader".
     bandwidth
       3:34: faults[0].rate: expected messages per second such as 50/s, or a range such as 20/s..200/s, found the number 20.
       3:34: faults[0].rate: at 0/s nothing would ever get through; expected 1/s or more, or the fault hold.

@@ -175,6 +175,7 @@ const claims = z.enum([
   "maintenance",
   "membership",
   "overlapping-changes",
+  "rejoin",
   "disk-errors",
   "clock-jumps",
   "damaged-files",
@@ -222,7 +223,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     supports: doc(
       z.array(claims),
-      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts, and the deletion of pods. reconnection (only with reliable links): connections that break, also without one end noticing. recreation: new containers for the services that have a volume, and exchanged addresses for containers that stop together. host-failure (only for an HTTP service): the table also has a dependency whose host vanishes or that is killed while clients are idle, and starts that are interrupted. reboot (only for an HTTP service of a compose file): the table also has a reboot of the host, after which only services with a restart policy return. failover: one server stays away for good. maintenance (only with `connect`): the built-in client's checkpoints, switchovers and other routine operations. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
+      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts, and the deletion of pods. reconnection (only with reliable links): connections that break, also without one end noticing. recreation: new containers for the services that have a volume, and exchanged addresses for containers that stop together. host-failure (only for an HTTP service): the table also has a dependency whose host vanishes or that is killed while clients are idle, and starts that are interrupted. reboot (only for an HTTP service of a compose file): the table also has a reboot of the host, after which only services with a restart policy return. failover: one server stays away for good. maintenance (only with `connect`): the built-in client's checkpoints, switchovers and other routine operations. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. rejoin (with membership): a removed server is added again, under its old name and with its disk. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),
     mutant: doc(

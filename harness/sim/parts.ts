@@ -270,6 +270,9 @@ function createOperator(
     role: changing.role,
     timeoutUs: Math.round(options.policy.timeoutMs * 1_000) * (changing.isThroughClients ? clientTimeoutsPerRequest : 1),
     isDisruptive: changing.isDisruptive,
+    restart(node) {
+      if (changing.isThroughClients) queueOrder(node, { order: "rejoin", meaning: "rejoin", by: undefined });
+    },
     deliver(node, order) {
       if (!changing.isThroughClients) return queueOrder(node, order);
       const onResponse = operator.onResponse.bind(operator);

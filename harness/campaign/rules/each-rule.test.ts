@@ -161,7 +161,7 @@ const examples: Readonly<Record<string, readonly [Example, ...Example[]]>> = {
   refusedChanges: [
     {
       keys: tolerated,
-      runs: [{ ...paused, membership: { accepted: 0, overlapped: 0, refused: 20, open: 0, stuck: 0 } }],
+      runs: [{ ...paused, membership: { accepted: 0, overlapped: 0, rejoined: 0, refused: 20, open: 0, stuck: 0 } }],
       reason: "all 20 membership changes were refused",
     },
   ],

@@ -11,6 +11,27 @@ interface Progress {
   snapshot: number;
 }
 
+/** When servers have joined, as spares or after their removal. */
+class Joins {
+  /** By server that was added: how many facts were due before. It may have received their result instead of recording each one. */
+  readonly dueBefore = new Map<NodeId, number>();
+  private readonly servers: readonly NodeId[];
+  /** The servers that have not been members since the start, or since their removal was accepted. */
+  private readonly outside: Set<NodeId>;
+
+  constructor(members: readonly NodeId[], spares: readonly NodeId[]) {
+    this.servers = [...members, ...spares];
+    this.outside = new Set(spares);
+  }
+
+  update(members: readonly NodeId[], undecided: readonly NodeId[], dueCount: number): void {
+    for (const node of this.servers) {
+      if (!members.includes(node) && !undecided.includes(node)) this.outside.add(node);
+      else if (members.includes(node) && this.outside.delete(node)) this.dueBefore.set(node, dueCount);
+    }
+  }
+}
+
 /** Reports the initial members that the fact under `catchUp.members` omits. Undefined if the protocol declares no such fact. */
 export function removalsOf(
   { nodes, role, catchUp: declared }: ClusterView,
@@ -39,8 +60,7 @@ export function catchUp(
     [...nodes, ...spares].map((node): [NodeId, Progress] => [node, { keys: new Set(), snapshot: -Infinity }]),
   );
   let members = nodes;
-  /** By server that was added: how many facts were due before. It may have received their result instead of recording each one. */
-  const dueBeforeJoining = new Map<NodeId, number>();
+  const joins = new Joins(nodes, spares);
   /** Only roles of which some server records the second fact are expected to. */
   const roles = new Set<string>();
   const damaged = new Set<NodeId>();
@@ -75,7 +95,7 @@ export function catchUp(
       if (roles.size === 0) return [one, undefined];
       const behind = servers.find(
         ([node, { keys, snapshot }]) =>
-          i >= (dueBeforeJoining.get(node) ?? 0) && !keys.has(one.key) && !(positionOf(one) <= snapshot),
+          i >= (joins.dueBefore.get(node) ?? 0) && !keys.has(one.key) && !(positionOf(one) <= snapshot),
       );
       if (behind !== undefined) return [one, behind[0]];
     }
@@ -87,9 +107,9 @@ export function catchUp(
     onFactAhead(name, data, source) {
       for (const facts of followers) if (Object.hasOwn(facts, name)) facts[name]!(data as never, source);
     },
-    onMembers(current) {
+    onMembers(current, undecided) {
+      joins.update(current, undecided, due.size);
       members = current;
-      for (const node of spares) if (current.includes(node) && !dueBeforeJoining.has(node)) dueBeforeJoining.set(node, due.size);
     },
     onCrash: (node) => void down.add(node),
     onRestart: (node) => void down.delete(node),

@@ -396,6 +396,8 @@ function nameOf(file: string): string | undefined {
   }
 }
 
+const timedSearch = "npx seedquake run --time 1m   # searches for a minute; in CI, keep the fixed number of runs";
+
 const lastSteps = {
   example: "npx seedquake run        # the correct protocol passes, and both mutants are found",
   run: "npx seedquake run        # runs your scenarios",
@@ -422,9 +424,10 @@ function nextSteps(
   }: { readonly isNew: boolean; readonly installs: boolean; readonly last: keyof typeof lastSteps | undefined },
 ): string[] {
   const way = relative(process.cwd(), target);
+  const commands = last === undefined ? [] : [lastSteps[last], ...(last === "run" || last === "example" ? [timedSearch] : [])];
   const steps = [
     ...(installs ? ["npm install"] : []),
-    ...(last === undefined ? [] : [withoutComment(lastSteps[last].replace(/ +#/, (gap) => consentFlag() + gap))]),
+    ...commands.map((command) => withoutComment(command.replace(/ +#/, (gap) => consentFlag() + gap))),
     ...(isNew ? ["npm test"] : []),
   ];
   const cd = way === "" ? [] : [`cd ${argument(way.replaceAll(sep, "/"))}`];

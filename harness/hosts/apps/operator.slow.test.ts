@@ -137,6 +137,13 @@ describe("membership changes of an app", () => {
     expect(said).toMatch(/membership changes: [1-9]\d* accepted/);
   });
 
+  it("restart a server that has exited after its removal, when it is added again", async () => {
+    const faults = "faults: [{ remove-server: front1, at: 100ms, rejoin-after: 1s }, { pause: front2, at: 3s, for: 1ms }]";
+    const { status, said } = await run(scenario("supports: [membership]", faults), "--runs", "2");
+    expect(status, said).toBe(0);
+    expect(said).not.toContain("the return of a removed server");
+  });
+
   it("send clients to the server that has joined", async () => {
     const { said } = await run(scenario(...replacement, "env: { BUG: join }"), "--runs", "3", "--bail");
     expect(said).toMatch(/watches is violated.*add_server front4 -> ok/);

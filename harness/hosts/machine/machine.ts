@@ -384,13 +384,21 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
         this.current?.containers?.release();
         if (this.current === undefined && !this.staysDown) this.boot();
       });
-    } else if (what === "terminate") this.attend(() => this.terminate(plainStop));
+    } else if (what === "rejoin") this.attend(() => this.rejoin());
+    else if (what === "terminate") this.attend(() => this.terminate(plainStop));
     else if (typeof what === "string") this.attend(() => this.current?.containers?.setPaused(what === "pause"));
     else if ("recreates" in what) this.attend(() => this.terminate(what));
     else if ("container" in what) this.attend(() => this.current?.containers?.killContainer(what));
     else if ("killAfter" in what) this.kill(what.killAfter);
     else if ("damage" in what) this.attend(() => what.perform(() => damageDisk(this.files, what)));
     else this.attend(() => this.deliver(() => breakConnections(this.ctx, this.tcp, what)));
+  }
+
+  /** The operator adds a removed server again, whose process may have exited for good. */
+  private rejoin(): void {
+    if (!this.isFinished) return;
+    this.finished = undefined;
+    this.restart();
   }
 
   /** A kill leaves the machine running. It may interrupt a handler, whose later writes, sends and timer then never happen. */

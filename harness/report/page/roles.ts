@@ -52,7 +52,7 @@ export function leaderSpans(view: View, states: readonly NodeState[], held: read
 }
 
 /**
- * A spare is no member until the operator asks to add it, and a server from when its removal is confirmed. A protocol's own orders may add
+ * A spare is no member until the operator asks to add it, and a server from its confirmed removal until it is added again. A protocol's own orders may add
  * a spare unseen, so with those it is marked only until its first message arrives. Spares are not marked if the first events are not on the page.
  */
 export function nonMemberSpans({ lanes, laneOf, records, endUs }: View): Span[] {
@@ -75,7 +75,13 @@ export function nonMemberSpans({ lanes, laneOf, records, endUs }: View): Span[] 
     const addedUs = added.find(([server]) => server === id)?.[1] ?? endUs;
     return [...span(id, 0, askedUs, "not a member"), ...span(id, askedUs, addedUs, "addition not confirmed")];
   });
-  // A repeated request may be confirmed again, and the first confirmation counts.
-  const removed = new Map(confirmed(confirmations.remove).reverse());
-  return [...spares, ...[...removed].flatMap(([id, atUs]) => span(id, atUs, endUs, "removed"))];
+  const removedUntilUs = new Map<string, number>();
+  const removed = confirmed(confirmations.remove).flatMap(([id, atUs]) => {
+    // A repeated request may be confirmed again, and the first confirmation counts.
+    if (atUs <= (removedUntilUs.get(id) ?? -1)) return [];
+    const untilUs = added.find(([server, addedUs]) => server === id && addedUs >= atUs)?.[1] ?? endUs;
+    removedUntilUs.set(id, untilUs);
+    return span(id, atUs, untilUs, "removed");
+  });
+  return [...spares, ...removed];
 }

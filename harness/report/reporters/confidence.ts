@@ -4,6 +4,7 @@
  */
 
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import { runsToRuleOut } from "../../campaign/thoroughness.ts";
 import { fullName } from "../../scenario/index.ts";
 import { isFound, type MutantRow, median, runsOf } from "../studies/mutants.ts";
 import { count, seconds } from "../words/text.ts";
@@ -193,6 +194,24 @@ export function thoroughnessSentence({ thoroughness }: Campaign): string | undef
   return `a bug that shows in at least 1 of ${count(oneIn, "run")} would have been found with ${certaintyPercent}% certainty`;
 }
 
+/** Many bugs of real protocols fail about one run in this many. */
+const rareBugOneIn = 2_000;
+
+/** How long it takes to rule out a rare bug, at the speed of this campaign. Undefined if the campaign has done so. */
+export function budgetSentence({ thoroughness, runs, timing }: Campaign): string | undefined {
+  if (thoroughness === undefined || thoroughness.oneIn >= rareBugOneIn) return undefined;
+  const neededRuns = runsToRuleOut(rareBugOneIn);
+  const time = formatSearchTime((timing.wallMs * neededRuns) / runs);
+  return `ruling out one that shows in 1 of ${count(rareBugOneIn, "run")} takes ${count(neededRuns, "run")}: about \`--time ${time}\` at this speed`;
+}
+
+/** Rounded up to a value that people would type. */
+function formatSearchTime(ms: number): string {
+  const minutes = ms / 60_000;
+  if (minutes <= 0.8) return `${Math.max(1, Math.ceil(ms / 10_000)) * 10}s`;
+  return minutes <= 120 ? `${Math.ceil(minutes)}m` : `${Math.ceil(minutes / 60)}h`;
+}
+
 /** Whether more seeds are worth their time. */
 export function forecastSentence({ forecast }: Campaign): string | undefined {
   if (forecast === undefined) return undefined;
@@ -204,8 +223,8 @@ export function forecastSentence({ forecast }: Campaign): string | undefined {
 /** The thoroughness of the correct scenario with the fewest runs, which is a bound for all of them. */
 function ruledOut({ campaigns }: Suite): string[] {
   const [weakest] = campaigns.filter(isCorrect).sort((a, b) => (a.thoroughness?.oneIn ?? 0) - (b.thoroughness?.oneIn ?? 0));
-  const sentence = weakest && thoroughnessSentence(weakest);
-  return sentence === undefined ? [] : [`  ${sentence}`];
+  const sentences = weakest === undefined ? [] : [thoroughnessSentence(weakest), budgetSentence(weakest)];
+  return sentences.flatMap((sentence) => (sentence === undefined ? [] : `  ${sentence}`));
 }
 
 function line({

@@ -49,7 +49,7 @@ import { skippedCounts, skippedLine } from "../words/skipped.ts";
 import { warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
-import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
+import { budgetSentence, confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
 import { isBriefPass } from "./console-pass.ts";
 import { simulationLines } from "./console-simulations.ts";
 import { firstWarningLines, searchLines } from "./console-tested.ts";
@@ -269,7 +269,12 @@ export function campaignLines(
     lines.push(...scoreLines(campaign.alerts, (setting.width ?? usualWidth) - 2, paint).map((line) => `  ${line}`));
   if (verbose)
     lines.push(
-      ...[campaignCosts(campaign), thoroughnessSentence(campaign) ?? [], forecastSentence(campaign) ?? []]
+      ...[
+        campaignCosts(campaign),
+        thoroughnessSentence(campaign) ?? [],
+        budgetSentence(campaign) ?? [],
+        forecastSentence(campaign) ?? [],
+      ]
         .flat()
         .map((line) => paint("dim", `  ${line}`)),
     );

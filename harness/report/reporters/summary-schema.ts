@@ -317,13 +317,14 @@ const campaign = z.looseObject({
       .looseObject({
         accepted: count,
         overlapped: count,
+        rejoined: count.optional(),
         refused: count,
         open: count,
         stuck: count,
         stuckSeed: z.int().optional(),
       })
       .describe(
-        "Membership changes by their outcome. `overlapped` counts the accepted ones that overlapped a fault, and `stuck` the open ones that no lost server explains. `stuckSeed` is the first run with one",
+        "Membership changes by their outcome. `overlapped` counts the accepted ones that overlapped a fault, `rejoined` those that added a removed server again, and `stuck` the open ones that no lost server explains. `stuckSeed` is the first run with one",
       )
       .optional(),
   }),

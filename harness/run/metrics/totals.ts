@@ -108,7 +108,7 @@ export class MetricsTotals {
   }
 
   private addChanges(counts: ChangeCounts, seed: number | undefined): void {
-    const { stuckSeed, ...sum } = this.membership ?? { accepted: 0, overlapped: 0, refused: 0, open: 0, stuck: 0 };
+    const { stuckSeed, ...sum } = this.membership ?? { accepted: 0, overlapped: 0, rejoined: 0, refused: 0, open: 0, stuck: 0 };
     const seeds = [stuckSeed, seed].filter((one) => one !== undefined);
     this.membership = { ...addCounts(sum, counts), ...(seeds.length > 0 && { stuckSeed: Math.min(...seeds) }) };
   }

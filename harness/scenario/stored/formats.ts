@@ -47,6 +47,7 @@ export const formatRows: readonly FormatRow[] = [
   { upTo: 9, defaults: ({ world }) => (world?.nodeJsRoles?.length ? { "start-offsets": {} } : {}) },
   { upTo: 9, changes: withAutoscaledPods },
   { upTo: 11, defaults: choicesOfSeed },
+  { upTo: 11, changes: ({ faults }) => (Array.isArray(faults) ? { faults: faults.map(withoutRejoin) } : {}) },
   { upTo: 11, defaults: ({ text }) => ({ violated: checkInComment(text) }) },
   { upTo: 11, defaults: ({ stored }) => (isWrittenOut(stored) ? { edition: lastUnstatedEdition } : {}) },
 ];
@@ -124,6 +125,11 @@ const stoppingFaults = ["terminate", "recreate", "rolling-restart", "upgrade", "
 /** A stop without `grace` had 10 s, whatever grace period its container had. */
 function withFixedGrace(item: unknown): unknown {
   return isRecord(item) && stoppingFaults.some((word) => word in item) ? { grace: "10s", ...item } : item;
+}
+
+/** `add-server` did nothing if its spare had joined and left before. */
+function withoutRejoin(item: unknown): unknown {
+  return isRecord(item) && "add-server" in item ? { rejoin: false, ...item } : item;
 }
 
 /** The pods that an autoscaler adds were not simulated, so `nodes` lacks them. */

@@ -21,13 +21,9 @@ export function changingRole(
   report: Report,
 ): Role | undefined {
   const { runs, isLive } = worldOf(protocol);
-  const overlapping = file.supports?.indexOf("overlapping-changes") ?? -1;
-  if (overlapping >= 0 && !file.supports?.includes("membership"))
-    report(
-      ["supports", overlapping],
-      "does-not-go-together",
-      'overlapping-changes is about membership changes; add "membership"',
-    );
+  for (const [i, claim] of (file.supports ?? []).entries())
+    if ((claim === "overlapping-changes" || claim === "rejoin") && !file.supports?.includes("membership"))
+      report(["supports", i], "does-not-go-together", `${claim} is about membership changes; add "membership"`);
   if (runs !== "protocol") {
     if (!file.supports?.includes("membership") || (runs === "app" && isLive === true)) return undefined;
     if (runs === "app" && file.old !== undefined)

@@ -95,6 +95,7 @@ export function faultKinds(
   );
 
   const allowsOverlaps = supports.includes("overlapping-changes");
+  const rejoins = system.toleratesRejoin === true || supports.includes("rejoin");
   const longOutage = { ...rarely, for: percent(15, 50) };
   const overlappingChanges = optIn(
     "overlapping membership changes",
@@ -195,7 +196,7 @@ export function faultKinds(
       ),
     ),
     ...(cluster.hasDamagedFiles === true ? [{ ...damagedFiles, isForStores: true }] : []),
-    ...(runs === "app" && !hasCompleteServers && !cluster.membership ? [] : [membershipKind(system, cluster, percent)]),
+    ...(runs === "app" && !hasCompleteServers && !cluster.membership ? [] : [membershipKind(system, cluster, percent, rejoins)]),
     ...ofProtocols(byzantineKind(system, cluster, outage)),
     when(
       goRoles.length > 0,
@@ -290,6 +291,7 @@ function membershipKind(
   system: System,
   { servers, membership }: Cluster,
   percent: (min: number, max: number) => string,
+  rejoins: boolean,
 ): FaultKind {
   const { role, spares } = membership || { role: system.roles[0]!.name, spares: [] };
   const initial = servers.filter((server) => server.role === role).length - spares.length;
@@ -306,7 +308,12 @@ function membershipKind(
     { name: "remove-during-change", "remove-server": "any", min, "wait-for": "change", every: percent(15, 60) },
     { name: "shrink", "remove-server": "leader", every: percent(55, 95) },
   ];
-  if (membership) return { items };
+  // A quick return meets the messages of the earlier membership. A late one has missed entries, and perhaps other changes.
+  const returns = [
+    { name: "rejoin", "remove-server": "any", min, "rejoin-after": percent(0, 1), every: percent(10, 30) },
+    { name: "late-rejoin", "remove-server": "any", min, "rejoin-after": percent(2, 30), ...rarely },
+  ];
+  if (membership) return { items: rejoins ? [...items, ...returns] : items };
   const needsRole = worldOf(system).runs === "protocol" && !system.roles.some((one) => one.membership);
   return {
     items,

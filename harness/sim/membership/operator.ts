@@ -34,7 +34,11 @@ const maxOverlapDelayUs = 20_000;
 interface Change {
   readonly by: FaultId;
   readonly op: MembershipChange;
+  /** The server's standing before the change, to which a refusal returns it. */
+  readonly from: Standing;
   readonly onAccepted: (() => void) | undefined;
+  /** Additions of its server that were requested while it was being removed. */
+  readonly waiting: (() => void)[];
   /** Whether a request is repeated after a timeout before the heal. */
   readonly retriesOnTimeout: boolean;
   /** See `receiver` of ChangeOrder. */
@@ -62,6 +66,8 @@ interface Dependencies {
   readonly timeoutUs: number;
   /** Whether a fault is neither a membership change nor something that the normal network does. */
   readonly isDisruptive: (id: FaultId) => boolean;
+  /** Starts the process of a removed server again, if that has exited. */
+  readonly restart: (node: SimNode) => void;
   readonly deliver: (node: SimNode, order: Order) => void;
 }
 
@@ -115,6 +121,7 @@ export class Operator implements MembershipTarget, RosterView {
     return {
       accepted: accepted.length,
       overlapped: accepted.filter(({ overlapsFault }) => overlapsFault).length,
+      rejoined: accepted.filter(({ from }) => from === "removed").length,
       refused: withOutcome("refused").length,
       open: withOutcome("open").length,
       stuck: this.isRetired && !this.deps.limits.excusesOpenChanges(this.roster) ? withOutcome("open").length : 0,
@@ -127,17 +134,35 @@ export class Operator implements MembershipTarget, RosterView {
     return this.changes.flatMap(({ by, receiver }) => (accepted.has(by) || receiver !== undefined ? [] : by));
   }
 
-  request(by: FaultId, { kind, server, min = 0, shutsDown = false, retry = true, receiver }: ChangeOrder): void {
+  request(by: FaultId, order: ChangeOrder): void {
+    const { kind, server, min = 0, shutsDown = false, retry = true, receiver, rejoinAfterUs } = order;
+    const onRemoved = (): void => {
+      if (shutsDown) this.toShutDown.set(server, by);
+      if (rejoinAfterUs !== undefined) this.later(rejoinAfterUs, () => this.add(by, server, retry, true));
+    };
     const remove = (): void => {
-      if (this.mayRemove(server, min))
-        this.begin(by, { f: "remove", server }, retry, shutsDown ? () => this.toShutDown.set(server, by) : undefined, receiver);
+      if (this.mayRemove(server, min)) this.begin(by, { f: "remove", server }, retry, onRemoved, receiver);
     };
     if (kind === "remove") remove();
-    else if (kind === "add") {
-      if (this.mayAdd(server)) this.begin(by, { f: "add", server }, retry);
-    } else if (this.roster.standingOf(server) === "member") {
+    else if (kind === "add") this.add(by, server, retry, order.rejoins !== false);
+    else if (this.roster.standingOf(server) === "member") {
       const spare = this.roster.all("spare").find((one) => this.mayAdd(one));
       if (spare !== undefined) this.begin(by, { f: "add", server: spare }, retry, () => this.later(0, remove));
+    }
+  }
+
+  /** If the server may rejoin and its removal is still open, the addition follows as soon as that is accepted. */
+  private add(by: FaultId, server: NodeId, retry: boolean, mayRejoin: boolean): void {
+    const standing = this.roster.standingOf(server);
+    if (standing === "spare") {
+      if (this.mayAdd(server)) this.begin(by, { f: "add", server }, retry);
+    } else if (mayRejoin && standing === "leaving")
+      this.changes.findLast(({ op }) => op.server === server)!.waiting.push(() => this.add(by, server, retry, true));
+    else if (mayRejoin && standing === "removed" && this.mayAdd(server) && !this.node(server).isGone) {
+      // A pending request to remove the server could take effect after its return, and remove it again.
+      if (this.hasPendingRequests(server)) return;
+      this.deps.restart(this.node(server));
+      this.begin(by, { f: "add", server }, retry, () => this.toShutDown.delete(server));
     }
   }
 
@@ -163,9 +188,12 @@ export class Operator implements MembershipTarget, RosterView {
     return this.deps.limits.tryToLose(server, this.roster, beyond);
   }
 
-  /** The fault whose removal of this server is open or accepted. */
+  /** The fault whose removal of this server is open or accepted, unless the server has been added again since. */
   removalOf(server: NodeId): FaultId | undefined {
-    return this.changes.find(({ op, outcome }) => op.f === "remove" && op.server === server && outcome !== "refused")?.by;
+    const last = this.changes.findLast(
+      ({ op, outcome }) => op.server === server && (op.f === "remove" ? outcome !== "refused" : outcome === "accepted"),
+    );
+    return last?.op.f === "remove" ? last.by : undefined;
   }
 
   /** The change that the request of this id asks for. */
@@ -206,14 +234,17 @@ export class Operator implements MembershipTarget, RosterView {
   }
 
   private mayAdd(server: NodeId): boolean {
-    const { roster } = this;
-    return roster.standingOf(server) === "spare" && this.deps.limits.allows(roster.with(server, "joining"));
+    return this.deps.limits.allows(this.roster.with(server, "joining"));
+  }
+
+  private hasPendingRequests(server: NodeId): boolean {
+    return this.changes.some(({ op, pendingRequests }) => op.server === server && pendingRequests.size > 0);
   }
 
   private mayRemove(server: NodeId, min: number): boolean {
     const { roster } = this;
     // A pending request to add the server could take effect after its removal, and add it again.
-    const mayBeAddedAgain = this.changes.some(({ op, pendingRequests }) => op.server === server && pendingRequests.size > 0);
+    const mayBeAddedAgain = this.hasPendingRequests(server);
     return (
       roster.standingOf(server) === "member" &&
       roster.members.length > min &&
@@ -228,7 +259,9 @@ export class Operator implements MembershipTarget, RosterView {
     const change: Change = {
       by,
       op: Object.freeze(op),
+      from: this.roster.standingOf(op.server)!,
       onAccepted,
+      waiting: [],
       retriesOnTimeout,
       receiver,
       pendingRequests: new Set(),
@@ -300,7 +333,7 @@ export class Operator implements MembershipTarget, RosterView {
     if (this.isRetired) return;
     const { f, server } = change.op;
     change.outcome = outcome;
-    if (outcome === "refused") this.setStanding(server, f === "add" ? "spare" : "member");
+    if (outcome === "refused") this.setStanding(server, change.from);
     else if (f === "add") this.setStanding(server, "member");
     else {
       this.stillListed.add(server);
@@ -310,7 +343,9 @@ export class Operator implements MembershipTarget, RosterView {
       });
       this.setStanding(server, "removed");
     }
-    if (outcome === "accepted") change.onAccepted?.();
+    if (outcome === "refused") return;
+    change.onAccepted?.();
+    for (const action of change.waiting) this.later(0, action);
   }
 
   private setStanding(server: NodeId, standing: Standing): void {
@@ -324,7 +359,7 @@ export class Operator implements MembershipTarget, RosterView {
   /** Tells clients whom to ask. After the heal they must get responses, so they ask only servers that are certainly members. */
   private publish(): void {
     const { roster } = this;
-    const listed = this.isHealed ? roster.members : [...roster.all("member", "leaving"), ...this.stillListed];
+    const listed = this.isHealed ? roster.members : [...new Set([...roster.all("member", "leaving"), ...this.stillListed])];
     this.deps.membership.setAddresses(this.deps.role, listed);
   }
 

@@ -15,6 +15,10 @@ export interface ChangeOrder {
   readonly min?: number | undefined;
   /** The removed server is shut down before the final checks. */
   readonly shutsDown?: boolean | undefined;
+  /** The removed server is added again this long after its removal was accepted, in µs. */
+  readonly rejoinAfterUs?: number | undefined;
+  /** If false, a server that was removed is not added again. */
+  readonly rejoins?: boolean | undefined;
   /** If false, a request that gets no response is not repeated until the heal. */
   readonly retry?: boolean | undefined;
   /** The only server that is asked for a removal before the heal. It is expected to refuse. */
@@ -54,6 +58,8 @@ export interface ChangeCounts {
   readonly accepted: number;
   /** Accepted changes during which a server was down or paused, or another fault had an effect. */
   readonly overlapped: number;
+  /** Accepted additions of a server that had been removed. */
+  readonly rejoined: number;
   readonly refused: number;
   /** Changes whose outcome was still unknown at the end of their run. */
   readonly open: number;

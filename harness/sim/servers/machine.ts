@@ -18,6 +18,7 @@ import type { DiskUse } from "./disk-steps.ts";
 export type MachineOrder =
   | "terminate"
   | "start"
+  | "rejoin"
   | "pause"
   | "resume"
   | KillOrder

@@ -313,7 +313,7 @@ function requestChange(scene: Scene): void {
   const { chance, plan } = scene;
   const { addable, removable } = changesOf(scene);
   if (addable.length > 0 && (removable.length === 0 || chance.odds(50)))
-    scene.begin("add-server", { nodes: [chance.pick(addable)] });
+    scene.begin("add-server", { nodes: [chance.pick(addable)], rejoins: false });
   else if (removable.length > 0) scene.begin("remove-server", { nodes: [chance.pick(removable)], min: plan.minMembers });
 }
 

@@ -56,7 +56,7 @@ export function loseChange(context: PlanContext, plan: Plan, chance: Chance): Pl
   // Two changes of one server each can give disjoint majorities only if the number of members is even.
   if (members.length % 2 === 1 && spares.length > 0 && chance.odds(isBusy ? 80 : 40)) {
     members.splice(chance.between(0, members.length), 0, spares[0]!);
-    steps.push({ item: add!, atUs: Math.floor((2 * atUs) / 3), params: { nodes: spares.splice(0, 1) } });
+    steps.push({ item: add!, atUs: Math.floor((2 * atUs) / 3), params: { nodes: spares.splice(0, 1), rejoins: false } });
   }
   const earlierChanges = steps.length;
   const sides = [members.slice(0, members.length >> 1), members.slice(members.length >> 1)] as const;
@@ -65,7 +65,7 @@ export function loseChange(context: PlanContext, plan: Plan, chance: Chance): Pl
     if (spares.length === 0 || chance.odds(35))
       return { item: remove, atUs, params: { nodes: [sides[side === 0 ? 1 : 0][0]!], ...params } };
     sides[side].push(spares[0]!);
-    return { item: add!, atUs, params: { nodes: spares.splice(0, 1), ...params } };
+    return { item: add!, atUs, params: { nodes: spares.splice(0, 1), rejoins: false, ...params } };
   };
 
   const hasRival = chance.odds(isBusy ? 85 : 55);

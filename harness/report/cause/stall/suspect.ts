@@ -11,7 +11,7 @@ import type { Activity } from "./activity.ts";
 import { times } from "./messages.ts";
 import type { MessagesWithoutResponse } from "./missing-responses.ts";
 
-const removedFact: typeof acceptanceFacts.remove = "server-removed";
+const confirmations: typeof acceptanceFacts = { add: "server-added", remove: "server-removed" };
 
 export interface Suspect {
   readonly node: string;
@@ -94,12 +94,12 @@ function findSilent(
   withoutResponse: ReadonlyMap<string, readonly MessagesWithoutResponse[]>,
 ): Suspect | undefined {
   const { servers, down, records, calmUs, clients } = activity;
-  const removed = records.flatMap((record) =>
-    record.kind === "fact" && record.name === removedFact ? [Object(record.data).server] : [],
-  );
+  const lastConfirmed = (name: string, node: string): number =>
+    records.findLastIndex((record) => record.kind === "fact" && record.name === name && Object(record.data).server === node);
+  const isRemoved = (node: string): boolean => lastConfirmed(confirmations.remove, node) > lastConfirmed(confirmations.add, node);
   const candidates = servers.flatMap((node) => {
     // A removed server is right to ignore its former peers.
-    if (down.has(node) || removed.includes(node)) return [];
+    if (down.has(node) || isRemoved(node)) return [];
     const lastSend = records.findLast((record) => record.kind === "send" && record.node === node);
     const lastToPeer = records.findLast((record) => record.kind === "send" && record.node === node && !clients.has(record.to));
     return (withoutResponse.get(node) ?? []).flatMap(({ deliveries, precedent }) => {
