@@ -3,7 +3,7 @@
 import { type Finding, type Violation, valid } from "../check/checkers/checker.ts";
 import { violationOf } from "../check/checkers/invariants.ts";
 import type { Recording } from "../check/checkers/recording.ts";
-import { findingIdOf, isAmong } from "../sim/model/finding-id.ts";
+import { exitCodes, findingIdOf, isAmong } from "../sim/model/finding-id.ts";
 import type { Mask } from "../text/secrets.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { isAfterLoss, plainSymptom, symptomOf, withoutLoss } from "./failure/symptom.ts";
@@ -51,6 +51,12 @@ export class KnownViolations {
   /** Clients may wait because of a server that is known not to recover, so their liveness cannot be judged. */
   get hasLostServer(): boolean {
     return this.all.some(({ violation }) => violation.code === "cannot-start");
+  }
+
+  /** The nodes that have crashed, have not recovered, or have stated an uncaught error that an invariant forbids, in a known way. */
+  get crashedNodes(): ReadonlySet<unknown> {
+    const isCrash = ({ code = "", data }: Violation): boolean => exitCodes.includes(code) || data?.["fact"] === "uncaught-error";
+    return new Set(this.all.flatMap(({ violation }) => (isCrash(violation) ? (violation.data?.["node"] ?? []) : [])));
   }
 
   /** Returns a valid finding in place of a known violation. */

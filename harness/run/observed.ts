@@ -19,7 +19,7 @@ export interface ObservedRun {
   readonly observations: readonly Observation[];
   /** When the run ended. */
   readonly endUs: number;
-  readonly known: Pick<KnownViolations, "pass">;
+  readonly known: Pick<KnownViolations, "pass" | "crashedNodes">;
 }
 
 function violationOf(observation: Observation, endUs: number): Violation {
@@ -45,7 +45,11 @@ export function decideWithObservations(checked: Finding, { scenario, observation
   const lacking = observations.find((one) => classOf(one, scenario.allow) === "lacking");
   if (lacking !== undefined) return { finding: withoutVerdict(lacking, checked), decisive: lacking };
   if (checked.verdict === "invalid") return { finding: checked };
-  const failures = observations.filter((one) => classOf(one, scenario.allow) === "failure");
+  const { crashedNodes } = known;
+  // A checker has judged a failure that has ended the run, and the errors of a node whose crash is known are a part of that finding.
+  const isJudged = ({ code, hasDecided, data }: Observation): boolean =>
+    hasDecided === true || (observationRows[code].violates?.code === "handler-threw" && crashedNodes.has(data?.["node"]));
+  const failures = observations.filter((one) => classOf(one, scenario.allow) === "failure" && !isJudged(one));
   for (const decisive of failures.sort((a, b) => (a.atUs ?? endUs) - (b.atUs ?? endUs))) {
     const finding = known.pass({ verdict: "invalid", violation: violationOf(decisive, endUs) });
     if (finding.verdict === "invalid") return { finding, decisive };

@@ -1,5 +1,6 @@
 /** The options of a simulated cluster. */
 
+import type { Allowance } from "../observations/allow.ts";
 import type { ClientContext, ClientPolicy, Context, Invariant, Node, NodeId, Selector, Tolerance } from "../protocol.ts";
 import type { Observer } from "./contract/observer.ts";
 import type { DiskModelName } from "./contract/write-order.ts";
@@ -58,6 +59,8 @@ export interface ClusterOptions {
   readonly streamTimeoutUs?: number;
   /** The run goes on after these violations of invariants and assertions. */
   readonly knownFindings?: readonly FindingId[] | undefined;
+  /** The scenario's `allow`, which the machines of hosted programs read. */
+  readonly allow?: readonly Allowance[] | undefined;
   create(ctx: Context, node: NodeId): Node;
   /** Used instead of the default client. */
   createClient?(ctx: ClientContext): Node;

@@ -182,6 +182,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     epochMs,
     streamTimeoutUs: options.streamTimeoutUs,
     knownFindings: recorder.knownFindings,
+    allow: options.allow,
     loop,
     random,
     recorder,

@@ -59,6 +59,7 @@ export function createCluster(
     monitoring: monitoring?.options,
     conditions: scenario.weather,
     knownFindings: knownFindingsOf(scenario),
+    allow: scenario.allow,
     ...(streamTimeoutUs === undefined ? {} : { streamTimeoutUs }),
     policy: scenario.policy,
     localRequests: localRequestsOf(setup, () => cluster),

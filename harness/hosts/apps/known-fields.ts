@@ -57,6 +57,7 @@ const kubernetesFields = fieldsOf<KubernetesOptions>({
 const nodeRoleFields = fieldsOf<AppRole>({
   ...{ entry: 1, env: 1, args: 1, nodes: 1, files: 1, empty: 1, modules: 1, replace: 1, setup: 1, hosts: 1, envFile: 1 },
   persistent: 1,
+  expectedExits: 1,
 } as const);
 
 /** By the field that shows the kind of a role. The first that it has counts. */
@@ -85,7 +86,7 @@ const replicaSetFields = ["replicas", "replicaSet"];
 const setupFields = {
   ofNodeRole: ["entry", "args"],
   ofNativeRole: fieldsOf<ExecutableSetup>({ executable: 1, args: 1 }),
-  ofDatabase: nodeRoleFields.filter((field) => !["nodes", "hosts", "envFile"].includes(field)),
+  ofDatabase: nodeRoleFields.filter((field) => !["nodes", "hosts", "envFile", "expectedExits"].includes(field)),
   command: fieldsOf<SetupCommand>({ command: 1, cwd: 1, env: 1 }),
 };
 

@@ -9,12 +9,13 @@ import type { Cluster } from "../../sim/index.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Setup } from "../../worlds/world.ts";
 import { silentExit } from "../machine/crash.ts";
-import { judgeExit } from "../machine/exit-rule.ts";
+import { stopAtExit } from "../machine/crash-reports.ts";
+import { countExit, judgeExit } from "../machine/exit-rule.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { MachineOptions } from "../machine/options.ts";
 import { printedAt } from "../machine/printed.ts";
 import { describeExit, endOf } from "../machine/process.ts";
-import { reportExit, type Supervisor, withoutCalls } from "../machine/supervisor.ts";
+import type { Supervisor } from "../machine/supervisor.ts";
 
 /** A program is started again only if a fault has made it exit. */
 const runOnce: Supervisor = (ended, host) => {
@@ -22,9 +23,13 @@ const runOnce: Supervisor = (ended, host) => {
   const { code, crash, wasTerminating } = ended;
   const circumstances = { isCalm: true, isTest: true, isTerminating: wasTerminating };
   if (code === 0) return wasTerminating ? "restart" : "finished";
-  if (judgeExit(withoutCalls(ended), circumstances).kind === "legitimate") return "restart";
+  const verdict = judgeExit(ended, circumstances);
+  if (verdict.kind === "legitimate") {
+    if (!wasTerminating) countExit(host.ctx.role, ended, verdict);
+    return "restart";
+  }
   // The checker `exit-status` judges its code.
-  if (crash !== undefined) reportExit(host, ended);
+  if (crash !== undefined) stopAtExit(host, ended);
   return "finished";
 };
 

@@ -121,12 +121,28 @@ describe("errors", () => {
   it("end no tab", async () => {
     const { lines, run } = await runPage({ page });
     expect(lines("tab")).toEqual(["Uncaught Error: one", "rejected two", "alive"]);
-    expect(run.verdict).toBe("valid");
+    expect(run.violation?.sentence).toContain("has an uncaught error: Error: one");
+  });
+
+  it.each([
+    ['fetch("http://server:3000/")', "valid"],
+    ['fetch("http://server:3000/").catch((cause) => { throw new Error("no sync", { cause }); })', "valid"],
+    ['throw new TypeError("status 503")', "valid"],
+    ["undefined.retry()", "invalid"],
+    ['new WebSocket("ws://server:3000/").send("x")', "invalid"],
+  ])("after a fault, depend on their cause: %s", async (code, verdict) => {
+    const server = 'import http from "node:http";\nhttp.createServer((_, response) => response.end()).listen(3000);';
+    const faults = [{ kill: "server", at: "500ms", for: "1s" }];
+    const { run } = await runPage({ page: `setTimeout(() => {\n${code};\n}, 1000);`, server, faults });
+    expect(run.verdict).toBe(verdict);
+    expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
   });
 
   it("can be forbidden", async () => {
     const { run } = await runPage({ page, scenario: { invariants: [{ never: "uncaught-error" }] } });
     expect(run.violation?.sentence).toContain("Error: one");
+    expect(run.violation?.family).toBe("invariant");
+    expect(run.observations ?? []).toEqual([]);
   });
 
   it("are named by their first line that has text", async () => {

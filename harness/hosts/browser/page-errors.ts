@@ -2,22 +2,43 @@
 
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import { shortened } from "../../text/data.ts";
-import { withoutValues } from "../machine/crash.ts";
-import { notice } from "../nodejs/diagnostics/notices.ts";
+import { observeSurvivedError } from "../machine/crash-reports.ts";
+import { maskedCrash } from "../machine/printed.ts";
+import { evidenceOf, failureBehind, isPlatformError } from "../nodejs/fault-errors.ts";
 import { blameLack } from "../nodejs/lacking.ts";
 import { lineOfError } from "../nodejs/places.ts";
 import { dispatch, eventClasses } from "./apis/events.ts";
 import type { MissingApis } from "./missing-apis.ts";
 import type { PageLoad } from "./page-load.ts";
 
+/** The errors that the engine and the web APIs throw. */
+const platformClasses = [TypeError, ReferenceError, RangeError, SyntaxError, URIError, DOMException];
+
+/** Code that rejects a promise with the event of a failed request means its error. */
+function meaningOf(error: unknown): unknown {
+  try {
+    return error instanceof Event ? ((Object(error.target).error as unknown) ?? `an event ${error.type}`) : error;
+  } catch {
+    return error;
+  }
+}
+
 function describe(error: unknown): string {
   try {
-    // Code that rejects a promise with the event of a failed request means its error.
-    const cause = error instanceof Event ? ((Object(error.target).error as unknown) ?? `an event ${error.type}`) : error;
-    return shortened(String(cause).trim().split("\n", 1)[0]!, 200);
+    return shortened(String(meaningOf(error)).trim().split("\n", 1)[0]!, 200);
   } catch {
     return "an object";
   }
+}
+
+/** After a fault, the page's own `throw` may report a failure that it has noticed, such as the status 503. */
+function judge({ machine }: PageLoad, error: unknown, message: string, sourceLine: string | undefined): void {
+  const { ctx, mask } = machine;
+  const failure = failureBehind(error);
+  const crash = { message, sourceLine, isAccidental: failure === undefined && isPlatformError(error, platformClasses) };
+  const event = `a page of ${ctx.role} has an uncaught error:`;
+  const evidence = failure && evidenceOf(failure, machine, true);
+  observeSurvivedError(ctx, { event, crash: mask ? maskedCrash(crash, mask) : crash, ...evidence }, { isCalm: ctx.isCalm });
 }
 
 /** Takes over the uncaught errors of the page's process. */
@@ -43,7 +64,8 @@ export function handleErrors(load: PageLoad, window: EventTarget, missing: Missi
     }
     const line = lineOfError(error);
     load.state("uncaught-error", () => ({ text: `has an uncaught error: ${message}`, line }), { message });
-    notice("warning", `a page has an uncaught error, which ends no tab: ${withoutValues(message)}`, line);
+    // It comes after the fact, so that it does not repeat the violation of an invariant that forbids the fact.
+    judge(load, meaningOf(error), message, line);
     return true;
   };
 }

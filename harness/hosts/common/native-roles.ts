@@ -154,7 +154,16 @@ function findDiskProblem(whose: string, { config, install = "", setup = [] }: Na
   return undefined;
 }
 
-/** What is wrong with the Go programs and executables of an app, as a sentence without its full stop; undefined if nothing is. */
+function findExitsProblem(roles: App["roles"]): string | undefined {
+  for (const [name, role] of Object.entries(roles)) {
+    const { expectedExits = [] } = Object(role) as GoRole;
+    if (!Array.isArray(expectedExits) || !expectedExits.every((one) => Number.isInteger(one) || types.isRegExp(one)))
+      return `expected a list of exit codes and regular expressions as \`expectedExits\` of the role ${name}, found ${String(expectedExits)}; write [3, /lease expired/]`;
+  }
+  return undefined;
+}
+
+/** What is wrong with the Go programs and executables of an app, or with the `expectedExits` of any role, as a sentence without its full stop; undefined if nothing is. */
 export function findNativeProblem(app: App): string | undefined {
   const { client, roles } = app;
   const programs = Object.entries(roles).flatMap(([name, role]) =>
@@ -175,9 +184,6 @@ export function findNativeProblem(app: App): string | undefined {
       return `expected a list of import paths or false as \`cover\` of ${whose}, found ${JSON.stringify(cover)}; write ["example.com/library/..."]`;
     if (cpus !== undefined && !(Number.isInteger(cpus) && cpus >= 1 && cpus <= maxCpus))
       return `expected a whole number from 1 to ${maxCpus} as \`cpus\` of ${whose}, found ${JSON.stringify(cpus)}; write cpus: 4`;
-    const { expectedExits = [] } = program as GoRole;
-    if (!Array.isArray(expectedExits) || !expectedExits.every((one) => Number.isInteger(one) || types.isRegExp(one)))
-      return `expected a list of exit codes and regular expressions as \`expectedExits\` of ${whose}, found ${String(expectedExits)}; write [3, /lease expired/]`;
     const isPort = (port: unknown): boolean => Number.isInteger(port) && (port as number) > 0 && (port as number) < 65_536;
     if (typeof ports !== "object" || ports === null || Array.isArray(ports) || !Object.values(ports).every(isPort))
       return `expected port numbers by name as \`ports\` of ${whose}, found ${JSON.stringify(ports)}; write { client: 2379, peer: 2380 }`;
@@ -185,7 +191,7 @@ export function findNativeProblem(app: App): string | undefined {
   const replaced = (["operate", "connect", "ready", "setup"] as const).find((field) => app[field] !== undefined);
   if (client !== undefined && replaced !== undefined)
     return `the app has \`client\` and also \`${replaced}\`; such a client performs the operations, and is ready when it responds to init, so remove one of them`;
-  return undefined;
+  return findExitsProblem(roles);
 }
 
 /** The arguments of one node's process. @throws if the user's function returns no list */

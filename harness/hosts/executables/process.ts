@@ -88,7 +88,7 @@ export class ExecutableProcess implements Process {
   private readonly descriptors = new Descriptors();
   private readonly streams: StandardStreams;
   /** The latest paths that it has looked for and not found. */
-  private readonly absentPaths: string[] = [];
+  private readonly absentPaths: { readonly path: string; readonly atMs: number }[] = [];
   private readonly spawned = new WeakMap<LinuxProcess, Spawned>();
   private first: LinuxProcess | undefined;
 
@@ -117,7 +117,7 @@ export class ExecutableProcess implements Process {
     const stopFaults = options.container && mountStopFaults(this.kernel);
     this.env = { ...options.env, ...mountAssertionSink(this.kernel), ...stopFaults };
     tree.onAbsent = (path) => {
-      if (this.absentPaths.push(path) > 400) this.absentPaths.splice(0, 200);
+      if (this.absentPaths.push({ path, atMs: this.kernel.nowMs }) > 400) this.absentPaths.splice(0, 200);
     };
   }
 
@@ -195,6 +195,7 @@ export class ExecutableProcess implements Process {
   }
 
   terminate(): boolean {
+    this.kernel.missing.outlive(this.host.elapsed());
     sendSignal(this.first!, { number: this.options.container?.stopSignal ?? SIGTERM, code: SI_USER, pid: supervisorPid });
     return this.first!.fatalSignal === undefined;
   }
@@ -275,7 +276,7 @@ export class ExecutableProcess implements Process {
     } catch (error) {
       const code = errorNameOf(error);
       if (code === undefined) throw error;
-      const absent = code === "ENOENT" ? this.absentPaths.at(-1) : undefined;
+      const absent = code === "ENOENT" ? this.absentPaths.at(-1)?.path : undefined;
       return { code, why: absent === undefined ? code : (this.options.explainAbsent?.(absent) ?? `there is no ${absent}`) };
     }
     thread.hasNewContext = false;
@@ -337,12 +338,13 @@ export class ExecutableProcess implements Process {
   /** What the simulation lacks that the program may have died of. */
   private limitReached(output: Output = this.output): string | undefined {
     const lastWords = output.lastLines.slice(-lastWordsCount);
-    for (const path of this.absentPaths.toReversed()) {
+    const { missing, nowMs, container } = this.kernel;
+    for (const { path, atMs } of this.absentPaths.toReversed()) {
+      if (atMs <= missing.outlivedMs) break;
       const name = path.slice(path.lastIndexOf("/") + 1);
       const remedy = lastWords.some((line) => line.unmasked.includes(name)) ? this.options.explainAbsent?.(path) : undefined;
       if (remedy !== undefined) return `has ended, and ${remedy}`;
     }
-    const { missing, nowMs, container } = this.kernel;
     return findIn(lastWords, (lines) => missing.explainDeath(nowMs, lines, container === undefined));
   }
 }

@@ -9,6 +9,7 @@ import { jsonLine } from "../../text/json-line.ts";
 import { longTimeoutMs } from "../common/api-client/operate.ts";
 import type { Facts } from "../common/define.ts";
 import { findFacts } from "../common/facts.ts";
+import { stopAtErrorExit } from "../machine/crash-reports.ts";
 import { judgeExit } from "../machine/exit-rule.ts";
 import type { LiveInstruments } from "./gate/instruments.ts";
 import type { ClientResponse, ExitNews, Question } from "./orders.ts";
@@ -103,7 +104,7 @@ export class ProcessNode implements MachineNode {
   protected judge({ code }: ExitNews, isTerminating: boolean): void {
     const ctx = this.ctx as MachineContext;
     const circumstances = { isCalm: ctx.isCalm, isTerminating };
-    if (code !== 0 && judgeExit({ code }, circumstances).kind === "violation") ctx.exitedWithError(code);
+    if (code !== 0 && judgeExit({ code }, circumstances).kind === "violation") stopAtErrorExit(ctx, code);
   }
 
   protected print(line: string): void {

@@ -8,10 +8,10 @@ import { anyPort } from "../apps/lifetime/abilities.ts";
 import type { WatchedServer } from "../apps/lifetime/servers.ts";
 import { Stability } from "../apps/lifetime/stability.ts";
 import type { Crash } from "../machine/crash.ts";
+import { stopAtCrash, stopAtErrorExit } from "../machine/crash-reports.ts";
 import { countExit, type ExitVerdict, judgeExit } from "../machine/exit-rule.ts";
 import type { Exit } from "../machine/process.ts";
 import { starts as simulatedStarts } from "../machine/restart-invariant.ts";
-import { reportCrash } from "../machine/supervisor.ts";
 import { ProcessNode } from "./nodes.ts";
 import type { ExitNews } from "./orders.ts";
 
@@ -117,8 +117,8 @@ export class ServerNode extends ProcessNode implements WatchedServer {
     const isPlanned = isTerminating || isDone;
     if (verdict.kind !== "violation") {
       if (!isPlanned) countExit(this.role, exit, code === 0 ? undefined : verdict);
-    } else if (ctx.isCalm) ctx.exitedWithError(code);
-    else reportCrash(ctx, exit.crash!);
+    } else if (ctx.isCalm) stopAtErrorExit(ctx, code);
+    else stopAtCrash(ctx, exit.crash!);
     const isExpected = this.isExpected(news);
     const hasServed = this.remote.listening.get(this.id) === true && (code === 0 || isExpected);
     const failureKind = isExpected ? "expected" : "failure";

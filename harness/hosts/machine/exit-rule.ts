@@ -1,12 +1,15 @@
 /**
  * The rule for every exit of a process, on every host. A crash is a violation, in any process and at any time, unless the program chose to
  * stop on an error that a fault gave it. Every other exit is counted, and the process is started again.
+ *
+ * The hosts only collect evidence: syscalls/exits/failed-calls.ts for Linux programs, and nodejs/fault-errors.ts for JavaScript.
+ * crash-reports.ts acts on a violation.
  */
 
 import { parseLogLine } from "../../text/log-lines.ts";
 import type { ExpectedExit } from "../common/define.ts";
-import { remark } from "./activity.ts";
 import { silentExit, withoutValues } from "./crash.ts";
+import { recordObservation } from "./observed.ts";
 import { printedAt } from "./printed.ts";
 import { type Exit, unmaskedTextsOf } from "./process.ts";
 
@@ -69,6 +72,15 @@ export function judgeCommandExit(
   return judgeExit(exit, { ...node, isCalm: true, isTest: true });
 }
 
+/**
+ * Judges an error that has ended only a thread, a handler or a task. The program has survived it, so after a fault it is a violation only if it
+ * is a programming error or a failed assertion.
+ */
+export function judgeSurvivedError(error: Omit<Exit, "code">, node: Circumstances): ExitVerdict {
+  // No exit code is negative, so only the patterns among `expectedExits` apply.
+  return judgeExit({ ...error, code: -1 }, { ...node, mayHaveUnseenError: true });
+}
+
 /** Whether the role lists this exit under `expectedExits`. */
 export function isExpected(exit: Exit, { expectedExits = [] }: Circumstances): boolean {
   return expectedExits.some((expected) => matches(expected, exit));
@@ -85,10 +97,10 @@ export function countExit(who: string, exit: Exit, verdict: ExitVerdict | undefi
   const how = crash === undefined ? `exited with code ${code}` : `died of ${withoutValues(crash.message)}`;
   const printed = printedAt(exit);
   const quote = printed === undefined || printed === silentExit(code) ? "" : ` (${withoutValues(parseLogLine(printed).text)})`;
-  if (verdict === undefined) remark("exit", `${who} ${how}${quote}`);
-  else if (verdict.kind === "legitimate") remark("exit", `${who} ${how} ${verdict.why}${quote}`);
+  if (verdict === undefined) recordObservation("unplanned-exit", `${who} ${how}${quote}`);
+  else if (verdict.kind === "legitimate") recordObservation("unplanned-exit", `${who} ${how} ${verdict.why}${quote}`);
   else {
     const advice = "if that is intended, add it to the role's `expectedExits`";
-    remark("exit", `${who} ${how} for no reason that its system calls show${quote}`, 1, { advice });
+    recordObservation("unplanned-exit", `${who} ${how} for no reason that its system calls show${quote}`, { advice });
   }
 }

@@ -12,6 +12,8 @@ export const running = { record: 0 };
 /** A scheduled callback. */
 export class Task {
   readonly scheduledBy = running.record;
+  /** When it was scheduled, in ms of the stopwatch. */
+  scheduledAtMs = 0;
   dueMs: number;
   readonly order: number;
   run: (() => void) | undefined;
@@ -70,6 +72,7 @@ export class EventLoop {
   /** Schedules a task in `ms` milliseconds. Tasks due at the same time keep their order. */
   after(ms: number, run: () => void): Task {
     const task = new Task(this.now() + ms, ++this.count, run, this.referenced);
+    task.scheduledAtMs = task.dueMs - ms;
     task.occasion = this.occasion;
     task.follows = this.follows;
     this.push(task);
@@ -79,7 +82,8 @@ export class EventLoop {
   /** Makes a task due in `ms` milliseconds, whether it is waiting or has just been taken. */
   move(task: Task, ms: number): void {
     const others = this.heap.splice(0).filter((other) => other !== task && other.run !== undefined);
-    task.dueMs = this.now() + ms;
+    task.scheduledAtMs = this.now();
+    task.dueMs = task.scheduledAtMs + ms;
     for (const one of [...others, task]) this.push(one);
   }
 

@@ -104,7 +104,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   constructor(ctx: Context, options: MachineOptions<P>) {
     this.ctx = ctx as MachineContext;
     this.isClient = options.isClient === true;
-    this.supervisor = options.supervisor ?? appSupervisor(options.isAppStarting);
+    this.supervisor = options.supervisor ?? appSupervisor(options);
     this.options = options;
     this.id = ctx.id;
     this.kernel = new EventLoop(() => this.elapsed());
@@ -123,6 +123,9 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   get isFirstStart(): boolean {
     return this.isNew && this.starts === 1;
+  }
+  get isStartedOnDemand(): boolean {
+    return this.options.startWhen !== undefined && this.executable === undefined;
   }
   get recordsStacks(): boolean {
     return stackRecorder !== undefined && !this.isClient;
@@ -355,6 +358,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   get isFinished(): boolean {
     return this.finished !== undefined;
+  }
+
+  get expectedExits(): MachineOptions["expectedExits"] {
+    return this.executable?.expectedExits ?? this.options.expectedExits;
   }
 
   get executable(): MachineOptions["executable"] {

@@ -11,9 +11,9 @@ import type { Overlay } from "./disk/overlay.ts";
 import type { NameOptions } from "./network/resolver.ts";
 import type { Segment } from "./network/tcp.ts";
 import type { Exit, Launcher, Process, ProcessHost } from "./process.ts";
-import type { Supervisor } from "./supervisor.ts";
+import type { Supervisor, SupervisorOptions } from "./supervisor.ts";
 
-export interface MachineOptions<P extends Process = Process> extends NameOptions {
+export interface MachineOptions<P extends Process = Process> extends NameOptions, SupervisorOptions {
   readonly launch: Launcher<P>;
   /** The initial contents of the disk. */
   readonly image: Image;
@@ -43,8 +43,6 @@ export interface MachineOptions<P extends Process = Process> extends NameOptions
   readonly packetRefusal?: string;
   /** The default is `appSupervisor`. */
   readonly supervisor?: Supervisor;
-  /** See `appSupervisor`. */
-  readonly isAppStarting?: () => boolean;
   /** Called for each packet that it sends. */
   readonly onTransmit?: (to: NodeId, segment: Segment) => void;
   /** Makes the wait for a restart a timer with this name, which reports show. */

@@ -137,6 +137,13 @@ export interface Exit {
   readonly peerError?: PeerError | undefined;
 }
 
+/** An error that has ended only a thread, the handler of a request, or a task of a page. */
+export interface SurvivedError extends Pick<Exit, "diskError" | "peerError"> {
+  /** It is continued by the error, as in "a thread of api died of". */
+  readonly event: string;
+  readonly crash: Crash;
+}
+
 /** How one of several containers has ended. */
 export interface ContainerExit extends Exit {
   readonly container: string;
@@ -151,7 +158,8 @@ export interface ContainerExit extends Exit {
 
 /** A call that has failed on a connection to another server. */
 export interface PeerError {
-  readonly peer: NodeId;
+  /** Absent for a timeout or an abort in JavaScript, and for the requests of a page. */
+  readonly peer?: NodeId;
   /** "a connection to db failed". */
   readonly what: string;
   /** Whether the thread that ended the process made the call, and has neither waited nor received anything since. */
@@ -170,6 +178,8 @@ export interface LifeOfProcess {
   onPeerContact(): void;
   /** A process other than the first has crashed. `name`: that of its executable. */
   onChildCrash(name: string, exit: Exit): void;
+  /** A thread or the handler of a request has died, and its process goes on. */
+  onSurvivedError(error: SurvivedError): void;
   /** A container of a `ContainerGroup` starts again. */
   onContainerRestart(): void;
   /** One has ended, unless a fault has killed it or it has done its work. After "failed" it stays down. */
@@ -185,6 +195,8 @@ export interface ProcessHost {
   readonly isClient: boolean;
   /** True for the first process on a new disk. No fault has affected it yet, so a program that fails now always fails. */
   readonly isFirstStart: boolean;
+  /** Whether an operation starts the process, and not the beginning of the run. */
+  readonly isStartedOnDemand?: boolean;
   /** Whether the process has been told to stop. */
   readonly isTerminating?: boolean;
   /** True in the replay that writes a report, which is the only run that calls `callStack` of a process. */

@@ -4,13 +4,13 @@ import { appSupervisor, type EndedProcess } from "./supervisor.ts";
 
 /** Ends a process `count` times, and returns the number of the first exit that is reported as a violation. */
 function firstReported(count: number, isAppStarting: boolean, how: Partial<EndedProcess> = {}): number | undefined {
-  const supervise = appSupervisor(() => isAppStarting);
+  const supervise = appSupervisor({ isAppStarting: () => isAppStarting });
   const reported: number[] = [];
   for (let i = 1; i <= count; i++) {
     const report = () => reported.push(i);
     const host = {
       isFirstStart: i === 1,
-      ctx: { id: "n1", isCalm: true, exited() {}, exitedWithError: report, breach: report },
+      ctx: { id: "n1", isCalm: true, exited() {}, whenApplied() {}, exitedWithError: report, breach: report },
     };
     supervise(
       { code: 1, hasListened: true, uptimeMs: 5, wasTerminating: false, ...how } as EndedProcess,

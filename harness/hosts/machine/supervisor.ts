@@ -24,14 +24,14 @@
  * 3. The excuses that could hide a crash loop are limited: `maxEarlyExits` while the app starts, and `maxFailedStarts` after damage.
  * 4. A process that got SIGTERM is started by the fault that sent the signal, and not here, so that a machine never has two.
  *
- * `appSupervisor` takes the first of these that applies. The faults that explain an exit come first, so that it is never judged.
+ * `appSupervisor` has `judgeExit` judge every code other than 0. A violation ends the run, except for the crash of a restarted process: that
+ * may be the beginning of a crash loop, which is the better description. The first of these rows that applies then says what follows.
  *
  * | the process                                          | what follows                                              |
  * |------------------------------------------------------|-----------------------------------------------------------|
  * | gave up after a disk error                           | a restart                                                 |
  * | failed with damaged files                            | a restart; the third time it is left down                 |
  * | was removed from its cluster, and had no accident    | it is left down                                           |
- * | has a code other than 0 that `judgeExit` cannot excuse | a violation, which ends the run                         |
  * | waits for a peer, or got SIGTERM                     | a restart, which does not count as a failed start         |
  * | is a job                                             | it is left down                                           |
  * | anything else                                        | a restart; the third failed start in a row is a violation |
@@ -42,16 +42,15 @@
  *
  * 1. At 0 ms it exits with code 1, because its peer refuses the connection. The app is still starting, so it is restarted, and then listens.
  * 2. At 900 ms a power cut leaves the file empty. The fault starts the next process.
- * 3. That process throws a SyntaxError. It is not the first on its machine, so a fault may have caused the error, and it is restarted.
+ * 3. That process throws a SyntaxError. No fault gave it that error, so the crash is observed as a failure, and the process is restarted.
  * 4. The next two throw as quickly. That is a crash loop, and the violation says that the server cannot start, with the error and its line.
  *
- * Had the first process thrown after it had begun to listen, in the calm run, that exit alone would have been the violation.
+ * Had the next process started well, the one crash would have been the violation.
  */
 
-import type { MachineContext } from "../../sim/servers/machine.ts";
-import { shortened } from "../../text/data.ts";
-import { type Crash, causeOf } from "./crash.ts";
-import { judgeExit } from "./exit-rule.ts";
+import type { ExpectedExit } from "../common/define.ts";
+import { observeCrash, stopAtExit } from "./crash-reports.ts";
+import { countExit, judgeExit } from "./exit-rule.ts";
 import { type Exit, endOf, type LifeOfProcess, type ProcessHost } from "./process.ts";
 import { cannotStart, failedStart } from "./restart-invariant.ts";
 
@@ -70,6 +69,14 @@ export type AfterExit = "restart" | "finished" | "failed";
 
 /** Records an exit, and says what follows. */
 export type Supervisor = (ended: EndedProcess, host: ProcessHost) => AfterExit;
+
+export interface SupervisorOptions {
+  readonly isAppStarting?: () => boolean;
+  /** Those of a role that is not an executable. */
+  readonly expectedExits?: readonly ExpectedExit[] | undefined;
+  /** Set for a Maelstrom node. Every crash that is a violation ends the run, and its wire reports an exit code. */
+  readonly mustKeepRunning?: boolean;
+}
 
 /** What a machine reports about its processes, to code that outlives its power cuts. */
 export interface Life extends LifeOfProcess {
@@ -103,27 +110,36 @@ const maxFailedStarts = 3;
 export const maxEarlyExits = 20;
 
 /**
- * Supervises Node.js roles and clients. Their failed calls are not followed, so an uncaught error after a
- * restart may be due to a fault, and only a crash loop is a violation then. A job is not restarted, such as a migration that exits with code 0
- * and has never listened. While `isAppStarting` returns true, a process that gives up is restarted, as one must be that cannot yet join its cluster.
+ * Supervises Node.js roles and clients. A job is not restarted, such as a migration that exits with code 0 and has never listened. While
+ * `isAppStarting` returns true, a process that gives up is restarted, as one must be that cannot yet join its cluster.
  */
-export function appSupervisor(isAppStarting?: () => boolean): Supervisor {
+export function appSupervisor({ isAppStarting, expectedExits, mustKeepRunning }: SupervisorOptions = {}): Supervisor {
   let [failedStarts, earlyExits, damagedExits] = [0, 0, 0];
   return (ended, host) => {
-    const { code, crash, thrown, hasListened, wasTerminating } = ended;
-    const { ctx } = host;
+    const { code, crash, hasListened, wasTerminating } = ended;
+    const { ctx, isFirstStart } = host;
+    const { isCalm, isDamaged } = ctx;
     ctx.exited(endOf(ended));
     const hasGivenUp = code !== 0 && crash?.isAccidental !== true;
-    if (hasGivenUp && ended.followsDiskError === true) return "restart";
-    // A server that finds its files damaged may stop in any way. One that does so again and again is left down.
-    if (ctx.isDamaged && code !== 0) return ++damagedExits < maxFailedStarts ? "restart" : "finished";
-    if (ctx.roster?.standingOf(host.id) === "removed" && crash?.isAccidental !== true) return "finished";
+    const isRemoved = ctx.roster?.standingOf(host.id) === "removed";
     const isJoining = isChanging(host) && (crash === undefined || (hasGivenUp && !hasListened));
-    const awaitsPeer = isJoining || (hasGivenUp && isAppStarting?.() === true && ++earlyExits <= maxEarlyExits);
-    const mayHaveUnseenError = !host.isFirstStart && (thrown !== undefined || !hasListened);
-    const isCalm = ctx.isCalm && crash === undefined;
-    if (code !== 0 && judgeExit(withoutCalls(ended), { isCalm, awaitsPeer, mayHaveUnseenError }).kind === "violation")
-      reportExit(host, ended);
+    const isHindered = hasGivenUp && !hasListened && !isCalm && ended.peerError !== undefined;
+    const awaitsPeer = isJoining || isHindered || (hasGivenUp && isAppStarting?.() === true && ++earlyExits <= maxEarlyExits);
+    const node = { expectedExits, isCalm, isDamaged, isRemoved, awaitsPeer, isTerminating: wasTerminating };
+    // An operation that starts a process gets its failure as the response.
+    const isResponse = isCalm && !isFirstStart && !hasListened && host.isStartedOnDemand === true;
+    const verdict = code === 0 || isResponse ? undefined : judgeExit(ended, node);
+    if (verdict?.kind !== "violation") {
+      if (code !== 0 && (!wasTerminating || crash !== undefined))
+        countExit(ctx.role, ended, verdict?.kind === "legitimate" ? verdict : undefined);
+    } else if (crash === undefined && mustKeepRunning) return "failed";
+    else if (crash === undefined || isFirstStart || mustKeepRunning) stopAtExit(host, ended);
+    else observeCrash(ctx, crash);
+
+    if (hasGivenUp && ended.followsDiskError === true) return "restart";
+    // A server that finds its files damaged again and again is left down.
+    if (isDamaged && code !== 0) return ++damagedExits < maxFailedStarts ? "restart" : "finished";
+    if (isRemoved && crash?.isAccidental !== true) return "finished";
     if (awaitsPeer || wasTerminating) return "restart";
     if (code === 0 && !hasListened && !host.isClient) return "finished";
     failedStarts = ended.uptimeMs < startingMs ? failedStarts + 1 : 0;
@@ -134,40 +150,9 @@ export function appSupervisor(isAppStarting?: () => boolean): Supervisor {
   };
 }
 
-/** What a host knows of an exit if it tells neither assertions from other crashes, nor which call has failed. */
-export function withoutCalls({ code, crash, followsDiskError }: Exit): Exit {
-  const diskError = followsDiskError === true ? "a disk error" : undefined;
-  return { code, crash: crash && { ...crash, isAssertion: false, isException: false }, diskError };
-}
-
-/** Ends the run with the violation that an exit is. */
-export function reportExit(host: ProcessHost, { code, crash, thrown }: Exit): void {
-  if (thrown !== undefined) host.escaped(thrown);
-  else if (crash !== undefined) reportCrash(host.ctx, crash);
-  else host.ctx.exitedWithError(code);
-}
-
 /** Whether a server may exit because it is no member any more, or because the members are not those that it was told to join. */
 export function isChanging({ id, ctx: { roster, spares } }: ProcessHost): boolean {
   const standing = roster?.standingOf(id);
   if (standing === undefined) return false;
   return standing !== "member" || (spares.includes(id) && !roster!.isFinal);
-}
-
-/** Ends the run with the violation `handler-threw`. */
-export function reportCrash(ctx: MachineContext, crash: Crash, who: string = ctx.id): void {
-  const { message, description, printed, sourceLine } = crash;
-  const error = shortened(message, 300);
-  ctx.breach({
-    sentence: `${who} died of ${description ?? error}${printed === undefined ? "" : `: ${printed}`}`,
-    code: "handler-threw",
-    data: {
-      node: ctx.id,
-      handler: "message",
-      error,
-      ...(description !== undefined && { description }),
-      cause: causeOf({ crash }),
-    },
-    ...(sourceLine !== undefined && { where: sourceLine }),
-  });
 }

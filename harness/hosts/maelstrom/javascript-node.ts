@@ -50,11 +50,11 @@ export function javaScriptNode(optionsNow: () => NodeMachineOptions): NodeRuntim
         const node = new NodeProcess(host, { ...options, program: { ...program, start }, hasWire: true });
         return node;
       },
-      onExit({ code, thrown }, isTerminating, host) {
-        // The machine reports an error that is thrown after SIGTERM.
-        if (mayNodeExit({ code }, isTerminating)) return;
-        if (thrown === undefined) wire.exited(code);
-        else host.escaped(thrown);
+      mustKeepRunning: true,
+      onExit(exit, isTerminating) {
+        // The supervisor judges a crash.
+        if (exit.crash === undefined && !mayNodeExit(exit, isTerminating)) wire.exited(exit.code);
+        else if (!isTerminating) wire.quit();
       },
     }),
   };

@@ -6,7 +6,6 @@ import { judgeExit } from "../machine/exit-rule.ts";
 import { Machine } from "../machine/machine.ts";
 import type { MachineOptions } from "../machine/options.ts";
 import type { Exit, Process } from "../machine/process.ts";
-import { withoutCalls } from "../machine/supervisor.ts";
 import { recordFact } from "./facts.ts";
 import { type Shared, Wire } from "./wire.ts";
 
@@ -99,5 +98,5 @@ export class SimulatedNode<P extends Process> implements MachineNode {
 
 /** A node must keep reading its input, so it may end only after SIGTERM or a disk error. */
 export function mayNodeExit(exit: Exit, isTerminating: boolean): boolean {
-  return judgeExit(withoutCalls(exit), { isCalm: false, mustKeepRunning: true, isTerminating }).kind !== "violation";
+  return judgeExit(exit, { isCalm: false, mustKeepRunning: true, isTerminating }).kind !== "violation";
 }

@@ -1,7 +1,7 @@
 /** Connects a WebAssembly process to the wire of a Maelstrom node. */
 
+import { stopAtCrash } from "../machine/crash-reports.ts";
 import type { Overlay } from "../machine/disk/overlay.ts";
-import { reportCrash } from "../machine/supervisor.ts";
 import { WasiProcess, type WasiProgram } from "../wasi/process.ts";
 import { mayNodeExit, type NodeRuntime } from "./simulated-node.ts";
 
@@ -27,8 +27,13 @@ export function wasiNode(
           if (!wasTerminating) wire.quit();
           return "restart";
         }
-        if (crash !== undefined) reportCrash(ctx, crash);
-        else wire.exited(code);
+        if (crash !== undefined) {
+          stopAtCrash(ctx, crash);
+          // The run goes on only if the scenario allows the crash.
+          wire.quit();
+          return "restart";
+        }
+        wire.exited(code);
         // A removed server may exit with code 0.
         return code === 0 ? "finished" : "failed";
       },

@@ -15,6 +15,7 @@ import type { UdpStack } from "../machine/network/udp.ts";
 import { StandardInput } from "./builtins/standard-input.ts";
 import { observe } from "./diagnostics/observations.ts";
 import type { DirectedStart, StartWatcher } from "./directed-starts.ts";
+import type { FailureTracker } from "./fault-errors.ts";
 import { lineToKeep } from "./places.ts";
 
 /** Stands between a socket that a program has opened and its connection. It calls `run` at once or later, and keeps the order. */
@@ -160,6 +161,8 @@ export class AppProcess {
   origin: string | undefined = undefined;
   /** Where the program opened the socket that has failed or ended in the current turn. */
   failedSocket: { readonly stack?: unknown } | undefined = undefined;
+  /** Undefined if no fault can reach it, as in a setup. */
+  failures: FailureTracker | undefined = undefined;
   /** Whether callbacks carry their asynchronous context. That costs time, so it begins with the first AsyncLocalStorage. */
   hasContexts = false;
   /** Whether the callback of a timer is an event of its own in stories, as an election timeout is. Otherwise it continues a request. */

@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
+import type { Crash } from "../machine/crash.ts";
 import type { Files } from "../machine/disk/files.ts";
 import { home } from "../machine/disk/folders.ts";
 import { EventLoop, running } from "../machine/loop.ts";
@@ -18,6 +19,7 @@ import { recordFatalError } from "./diagnostics/limits.ts";
 import { blameMissingPackage, notePrinted } from "./diagnostics/missing-package.ts";
 import { notice } from "./diagnostics/notices.ts";
 import { blameSocket } from "./diagnostics/socket-errors.ts";
+import { FailureTracker, failureBehind, isProgrammingError } from "./fault-errors.ts";
 import { blameAbsent, blameLack } from "./lacking.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
@@ -103,6 +105,7 @@ export class NodeProcess implements Process, Host {
       ([, value]) => value !== undefined,
     );
     this.app = new AppProcess(this, loop, Object.fromEntries(variables) as Record<string, string>, pid, options.program.sqlite);
+    this.app.failures = new FailureTracker(machine);
     if (options.missed !== undefined) this.app.missed = options.missed;
     this.roleNode = options.hasWire === true || this.isClient ? undefined : new RoleNode(this.app, machine.ctx);
     this.app.nodeHost = this.roleNode;
@@ -148,6 +151,7 @@ export class NodeProcess implements Process, Host {
 
   deliver(work: () => void, cause?: Segment): void {
     if (cause !== undefined) Object.assign(this.app.loop, { occasion: cause, follows: running.record });
+    this.app.failures?.onTurn();
     this.app.act(work);
   }
 
@@ -162,6 +166,7 @@ export class NodeProcess implements Process, Host {
     }
     if (task.scheduledBy > 0) this.continues(task.scheduledBy);
     noteWork(task.follows);
+    app.failures?.onTurn(task);
     if (task.run !== undefined) app.act(task.run);
     return true;
   }
@@ -268,8 +273,8 @@ export class NodeProcess implements Process, Host {
         `${this.id} failed to start with NODE_ENV=production, which is preset; if that is the cause, set it in the role's \`env\`, or unset it there with NODE_ENV: undefined`,
         sourceLine,
       );
-    const crash = error === undefined ? undefined : { message: describe(error), sourceLine };
-    this.machine.exited(this, { code, crash, thrown: error });
+    const crash = error === undefined ? undefined : crashOf(error, sourceLine);
+    this.machine.exited(this, { code, crash, thrown: error, ...(code !== 0 && app.failures?.explain(error)) });
   }
 
   /** Whether a failure is one of the first start, with no other known cause, under the preset NODE_ENV. */
@@ -284,6 +289,17 @@ export class NodeProcess implements Process, Host {
       !("NODE_ENV" in this.options.env())
     );
   }
+}
+
+function crashOf(error: unknown, sourceLine: string | undefined): Crash {
+  const isOwn = failureBehind(error) === undefined;
+  return {
+    message: describe(error),
+    sourceLine,
+    isException: true,
+    isAccidental: isOwn && isProgrammingError(error),
+    isAssertion: isOwn && error instanceof Error && error.name === "AssertionError",
+  };
 }
 
 function describe(error: unknown): string {

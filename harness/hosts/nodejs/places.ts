@@ -2,6 +2,7 @@
 
 import { type AsyncHook, createHook, executionAsyncResource } from "node:async_hooks";
 import { Module, SourceMap } from "node:module";
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import escapeRegExp from "escape-string-regexp";
 import { captureStack, findSitesWith, formatLine, stackOf } from "../../sim/contract/sites.ts";
@@ -41,6 +42,7 @@ export function noteSource(file: string, code: string, map: string | undefined):
   const holder = new Module(file) as Module & { _compile(text: string, file: string): void };
   // Node takes source maps only from what it compiles itself.
   if (map !== undefined) holder._compile(mapComment(map), file);
+  constructions.clear();
   loaded.set(file, { code, map, holder, places: new Map() });
 }
 
@@ -316,6 +318,34 @@ export function lineOfError(error: unknown): string | undefined {
     ([, file, line]) => (ours.test(file!) ? [] : [placeAt(file!, line!)]),
   );
   return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
+}
+
+/** Whether a line of a program constructs this error as a `className`. The engine's errors begin at the operation that has failed. */
+export function isConstructedByProgram(error: Error, className: string): boolean {
+  const [, file, line] = /^\s+at (?:.*\()?(?:file:\/\/)?(.+?)(?::(\d+):\d+)?\)?$/m.exec(String(error.stack)) ?? [];
+  if (file === undefined || line === undefined) return false;
+  const key = `${className} ${file}:${line}`;
+  if (!constructions.has(key)) constructions.set(key, hasConstruction(file, Number(line), className));
+  return constructions.get(key)!;
+}
+
+/** A page may throw the same error thousands of times. */
+const constructions = new Map<string, boolean>();
+
+/** Node has applied the source maps to `file` and `line`, unless the program formats its stacks itself. */
+function hasConstruction(file: string, line: number, className: string): boolean {
+  const call = new RegExp(`new\\s+[\\w$.]*${className}\\b|${className}\\s*\\(`, "g");
+  const name = basename(file);
+  return [...loaded].some(([path, own]) => {
+    if (path !== file && own.map?.includes(name) !== true) return false;
+    own.lines ??= own.code.split(/\r\n|[\n\r\u2028\u2029]/);
+    return own.lines.some((text, row) =>
+      [...text.matchAll(call)].some(({ index }) => {
+        const written = writtenAt(path, row + 1, index + 1);
+        return (written?.file === file && written.line === line) || (path === file && row + 1 === line);
+      }),
+    );
+  });
 }
 
 const ours =

@@ -217,7 +217,8 @@ export class WasiProcess implements Process {
     if (limit !== undefined) throw new CannotHostError(`${host.id} ${limit}`);
     const crash = crashIn(lastWords, this.program.sourceRoots) ?? trapIn(ending);
     const code = ending.kind === "exit" ? ending.code : 1;
-    host.exited(this, { code, crash, followsDiskError: this.diskErrors.isPending });
+    const followsDiskError = this.diskErrors.isPending;
+    host.exited(this, { code, crash, followsDiskError, ...(followsDiskError && { diskError: "a disk error" }) });
   }
 
   private clocks(): Clocks {

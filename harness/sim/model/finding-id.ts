@@ -18,7 +18,8 @@ export interface FindingId {
 export type Reported = Pick<Stop, "check" | "code" | "data">;
 export type Servers = readonly { readonly id: NodeId; readonly role: string }[];
 
-const exitCodes = ["handler-threw", "error-exit", "cannot-start"];
+/** The codes of the violations in which a process has ended. */
+export const exitCodes = ["handler-threw", "error-exit", "cannot-start"];
 
 /** Why a process has ended, or which assertion has failed; undefined for other violations. Different causes are different failures. */
 export function exitCause({ code = "", data }: Pick<Stop, "code" | "data">): string | undefined {

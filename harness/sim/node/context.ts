@@ -44,6 +44,7 @@ export interface ContextDependencies extends WaitDependencies {
   readonly epochMs: number;
   readonly streamTimeoutUs?: number | undefined;
   readonly knownFindings?: KnownFindings | undefined;
+  readonly allow?: MachineContext["allow"];
 }
 
 export class NodeContext extends ContextChecks implements AskingContext, MachineContext {
@@ -265,6 +266,14 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     const { lives } = this.deps;
     if (note === "left" && lives !== undefined) this.whenApplied(() => lives.note(this.node, note));
     else lives?.note(this.node, note);
+  }
+
+  get allow(): MachineContext["allow"] {
+    return this.deps.allow;
+  }
+
+  get runTimeUs(): number {
+    return this.deps.loop.nowUs;
   }
 
   get isCalm(): boolean {

@@ -1,5 +1,6 @@
 /** The interface between the simulator and the machine of a hosted app, beyond that of a protocol's node. */
 
+import type { Allowance } from "../../observations/allow.ts";
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
 import type { ProcessEnd } from "../../text/exits.ts";
 import type { ContractViolation } from "../contract/violation.ts";
@@ -167,6 +168,10 @@ export interface MachineContext extends Context {
   readonly streamTimeoutMs: number | undefined;
   /** The violations that do not end the run. */
   readonly knownFindings?: KnownFindings | undefined;
+  /** The observations that the scenario accepts. A crash among them does not end the run. */
+  readonly allow?: readonly Allowance[] | undefined;
+  /** The time of the run in µs, which no fault of a clock changes. It is for reports only. */
+  readonly runTimeUs: number;
   /** Whether a fault has changed bytes of its files. */
   readonly isDamaged: boolean;
   /** Only in a scenario whose members change. */

@@ -13,8 +13,8 @@ import { type ExecutableOptions, ExecutableProcess } from "../../executables/pro
 import { describeCall } from "../../executables/strace.ts";
 import { endBoot } from "../../executables/tape/reuse.ts";
 import { activity } from "../../machine/activity.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { ProcessHost } from "../../machine/process.ts";
-import { notice } from "../../nodejs/diagnostics/notices.ts";
 import { programsIn } from "../commands/folders.ts";
 import { environmentOf, fromAppFile, type NativeLaunch, type NodeHost, nativeNodeOf, systemPath } from "../native/node.ts";
 import { missingOptionsOf, register, runningProcesses } from "../native/processes.ts";
@@ -89,6 +89,7 @@ export function launchExecutable(host: ProcessHost, launch: ExecutableLaunch): E
 /** Creates the process of a node, which ends with the run. `container`: see `register`. */
 export function startExecutable(host: ProcessHost, options: ExecutableOptions, container?: string): ExecutableProcess {
   const strace = straceObserver();
+  const { role } = host.ctx;
   const process = new ExecutableProcess(host, {
     ...options,
     ...missingOptionsOf(host.id, `the role ${host.ctx.role}`),
@@ -98,9 +99,11 @@ export function startExecutable(host: ProcessHost, options: ExecutableOptions, c
       strace?.(thread, call, result);
       options.onCall?.(thread, call, result);
     },
-    onWarning: (text) => notice("warning", `in the role ${host.ctx.role}, ${text}`),
-    onChildCrash: (path, { message }) =>
-      notice("warning", `${basename(path)}, a child process in the role ${host.ctx.role}, has died of ${message}`),
+    onWarning: (text) => recordObservation("unreadable-symbols", `in the role ${role}, ${text}`),
+    onChildCrash(path, { message }) {
+      const text = `${basename(path)}, a child process in the role ${role}, has died of ${message}`;
+      recordObservation("unjudged-crash", text, { place: role });
+    },
   });
   return register(host.id, process, container);
 }

@@ -3,13 +3,12 @@
 import { fileURLToPath } from "node:url";
 import type { NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
-import { shortened } from "../../../text/data.ts";
 import { argumentsOf } from "../../common/native-roles.ts";
 import { withSecretsLearned } from "../../common/run-secrets.ts";
 import { GoProcess } from "../../go/native/process.ts";
 import type { Crash } from "../../machine/crash.ts";
+import { maskedCrash } from "../../machine/printed.ts";
 import type { ProcessHost } from "../../machine/process.ts";
-import { noticeLater } from "../../nodejs/diagnostics/notices.ts";
 import type { ExecutableLaunch } from "../executables/launch.ts";
 import { environmentOf, fromAppFile, nativeNodeOf } from "../native/node.ts";
 import { missingOptionsOf, register, runningProcesses } from "../native/processes.ts";
@@ -44,12 +43,10 @@ export function launchGo(host: ProcessHost, launch: GoLaunch): GoProcess {
     env: environmentOf(node, fields, launch),
   }));
   host.files.home = launch.directory;
-  const onRecovered = ({ message, sourceLine = program.importPath }: Crash): void =>
-    noticeLater(
-      "warning",
-      `panic at ${sourceLine}`,
-      () => `${sourceLine}: net/http has recovered from ${shortened(message, 300)}`,
-    );
+  const onRecovered = (crash: Crash): void => {
+    const event = `net/http in ${host.ctx.role} has recovered from`;
+    host.life?.onSurvivedError({ event, crash: host.mask ? maskedCrash(crash, host.mask) : crash });
+  };
   const beforeMain = onDebuggedStart?.bind(undefined, host.id);
   const file = fileURLToPath(new URL(program.file, launch.folder));
   const options = {

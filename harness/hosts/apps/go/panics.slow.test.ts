@@ -73,12 +73,10 @@ describe.skipIf(unsupportedPlatform() !== undefined)("wherever descriptor 2 lead
     expect(JSON.parse(read("reports/summary.json")).campaigns[0].failures[0].violation.cycle).toMatch(/main\.go:6$/);
   });
 
-  it.each(["handler", "http2"])("a panic that net/http recovers is one warning: %s", async (bug) => {
+  it.each(["handler", "http2"])("a runtime error that net/http recovers is a violation: %s", async (bug) => {
     const { said, status } = await runWith(`BUG: ${bug}`);
-    expect(said.match(/warning: .*? nil map/g)).toEqual([
-      "warning: main.go:17: net/http has recovered from panic: assignment to entry in nil map",
-    ]);
-    expect(status).toBe(0);
+    expect(said).toMatch(/net\/http in ids has recovered from panic: assignment to entry in nil map \(main\.go:17\)/);
+    expect(status).toBe(1);
   });
 
   it("a handler may abort its response", async () => {

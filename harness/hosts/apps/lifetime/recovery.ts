@@ -190,7 +190,7 @@ export class Recovery {
     const { id, role, stability } = server;
     this.abandoned.add(id);
     const failures = stability.failures.filter(({ atUs }) => atUs >= fromUs);
-    if (failures.some(({ exit }) => exit.peerError !== undefined && !this.mustRecover(exit.peerError.peer))) {
+    if (failures.some(({ exit }) => exit.peerError?.peer !== undefined && !this.mustRecover(exit.peerError.peer))) {
       remark("warning", `a server of ${role} did not recover, because it needs a peer that stays away`);
       return;
     }

@@ -16,8 +16,6 @@ const retry = { minMs: 1_000, maxMs: 8_000 } as const;
 export interface Sequel {
   readonly why: string;
   readonly delayMs?: number;
-  /** It is set if a running process has failed, and only its policy keeps that from being a violation. */
-  readonly isHiddenCrash?: boolean;
 }
 
 export interface ExitContext {
@@ -61,8 +59,7 @@ export class Restarts {
     if (this.isRestartedBy(policy, ended)) {
       this.count++;
       this.next = "policy";
-      const isHiddenCrash = ended.code !== 0 && !context.isStarting && context.excuse === undefined;
-      return { why: "and was restarted by its policy", delayMs: this.delayMs, ...(isHiddenCrash && { isHiddenCrash }) };
+      return { why: "and was restarted by its policy", delayMs: this.delayMs };
     }
     const isHindered = context.isStarting && (context.missesPeer || ended.peerError !== undefined);
     const isEarly = this.isPremature || (this.count === 0 && isHindered);

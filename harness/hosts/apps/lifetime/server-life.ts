@@ -3,20 +3,21 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Ability } from "../../../sim/servers/health.ts";
-import { remark } from "../../machine/activity.ts";
-import { causeOf, withoutValues } from "../../machine/crash.ts";
+import { type Crash, causeOf, withoutValues } from "../../machine/crash.ts";
+import { observeSurvivedError, stopAtCrash, stopAtCrashWith, stopAtErrorExit } from "../../machine/crash-reports.ts";
 import { type Circumstances, countExit, type ExitVerdict, judgeExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
-import { type ContainerExit, type ContainerGroup, type Exit, endOf, type Process } from "../../machine/process.ts";
-import { cannotRecover, failedRecovery } from "../../machine/restart-invariant.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import {
-  type AfterExit,
-  type EndedProcess,
-  isChanging,
-  type Life,
-  maxEarlyExits,
-  reportCrash,
-} from "../../machine/supervisor.ts";
+  type ContainerExit,
+  type ContainerGroup,
+  type Exit,
+  endOf,
+  type Process,
+  type SurvivedError,
+} from "../../machine/process.ts";
+import { cannotRecover, failedRecovery } from "../../machine/restart-invariant.ts";
+import { type AfterExit, type EndedProcess, isChanging, type Life, maxEarlyExits } from "../../machine/supervisor.ts";
 import { listening, type PresentAbility, runningPrograms } from "./abilities.ts";
 import type { WatchedServer } from "./servers.ts";
 import { probationUs, Stability } from "./stability.ts";
@@ -220,8 +221,13 @@ export class ServerLife implements Life, WatchedServer {
   onChildCrash(name: string, exit: Exit): void {
     const { ctx } = this.machine;
     const verdict = this.judgeChild(exit);
-    if (verdict.kind === "violation") reportCrash(ctx, exit.crash!, `${name}, a child process on ${this.id},`);
+    if (verdict.kind === "violation") this.reportChild(exit.crash!, name);
     else countExit(`${name}, a child process of ${ctx.role},`, exit, verdict);
+  }
+
+  /** A thread may die of what its client does, also without a fault. */
+  onSurvivedError(error: SurvivedError): void {
+    observeSurvivedError(this.machine.ctx, error, { ...this.circumstancesInside(error), isCalm: false, isTest: false });
   }
 
   onContainerRestart(): void {
@@ -238,7 +244,10 @@ export class ServerLife implements Life, WatchedServer {
     ctx.exited(endOf(exit), { container });
     if (verdict?.kind === "violation") this.report(exit, node);
     else if (stopReason !== undefined)
-      remark("exit", `the container ${container} of ${ctx.role} was stopped because ${withoutValues(stopReason)}`);
+      recordObservation(
+        "unplanned-exit",
+        `the container ${container} of ${ctx.role} was stopped because ${withoutValues(stopReason)}`,
+      );
     else if (!wasTerminating || crash !== undefined) countExit(`the container ${container} of ${ctx.role}`, exit, verdict);
     if (wasTerminating && stopReason === undefined) return "restart";
     const { nowUs, healed } = this.run.cluster;
@@ -267,10 +276,7 @@ export class ServerLife implements Life, WatchedServer {
     const kind = this.failures !== undefined || hasCrashed ? failureKind : "orderly";
     this.stability.onExit(nowUs, ended, kind, healed);
     if (kind === "orderly" && !isPlanned) this.recycledUs = nowUs;
-    if (executable === undefined) {
-      if (!isClean && !ended.wasTerminating) countExit(ctx.role, ended, undefined);
-      return undefined;
-    }
+    if (executable === undefined) return undefined;
 
     ctx.exited(endOf(ended));
     // A longer wait counts as several exits, so that a server has the same time to start however often it tries.
@@ -287,8 +293,16 @@ export class ServerLife implements Life, WatchedServer {
   }
 
   protected judgeChild(exit: Exit): ExitVerdict {
-    const hasListened = this.machine.process?.hasListened === true;
-    return judgeExit(exit, this.circumstances({ ...exit, wasTerminating: false, hasListened }));
+    return judgeExit(exit, this.circumstancesInside(exit));
+  }
+
+  protected reportChild(crash: Crash, name: string): void {
+    stopAtCrash(this.machine.ctx, crash, name);
+  }
+
+  /** Those of a child process or a thread. */
+  protected circumstancesInside({ peerError }: Pick<Exit, "peerError">): Circumstances {
+    return this.circumstances({ peerError, wasTerminating: false, hasListened: this.machine.process?.hasListened === true });
   }
 
   /** A test is started again only if a fault has made it stop. The checker `exit-status` judges its last exit. */
@@ -296,18 +310,19 @@ export class ServerLife implements Life, WatchedServer {
     const { ctx } = this.machine;
     const isInterrupted = verdict?.kind === "legitimate" && (ended.diskError !== undefined || ended.wasTerminating);
     if (isInterrupted) countExit(ctx.role, ended, verdict);
-    else if (verdict?.kind === "violation" && ended.crash !== undefined) reportCrash(ctx, ended.crash);
+    else if (verdict?.kind === "violation" && ended.crash !== undefined) stopAtCrash(ctx, ended.crash);
     return isInterrupted ? "restart" : "finished";
   }
 
-  protected circumstances({ wasTerminating, hasListened, peerError }: Omit<EndedProcess, "uptimeMs">): Circumstances {
-    const { ctx, executable } = this.machine;
+  protected circumstances(ended: Pick<EndedProcess, "wasTerminating" | "hasListened" | "peerError">): Circumstances {
+    const { wasTerminating, hasListened, peerError } = ended;
+    const { ctx } = this.machine;
     const isAppStarting = this.run.isAppStarting() && this.earlyExits < maxEarlyExits;
     const isJoining = isAppStarting || isChanging(this.machine);
     const isRestarting = !hasListened && !this.machine.isFirstStart && !ctx.isCalm;
     const missesPeer = peerError !== undefined || ctx.servers.some((peer) => peer !== this.id && this.isUnavailable(peer));
     return {
-      expectedExits: executable?.expectedExits,
+      expectedExits: this.machine.expectedExits,
       isCalm: ctx.isCalm,
       isJoining,
       awaitsPeer: this.hasContactedPeer && (isAppStarting || (isRestarting && (missesPeer || isJoining))),
@@ -320,13 +335,14 @@ export class ServerLife implements Life, WatchedServer {
   }
 
   /** A server that refuses what a fault has left on its disk violates `starts`, whether it exits or aborts. */
-  private report(ended: EndedProcess, { isCalm }: Circumstances): void {
+  protected report(ended: EndedProcess, { isCalm }: Circumstances): void {
     const { ctx } = this.machine;
     const { crash } = ended;
     const isFailedRestart = this.hasServed && !ended.hasListened && !isCalm && crash?.isAccidental !== true;
-    if (crash === undefined) ctx.exitedWithError(ended.code, causeOf(ended));
-    else if (isFailedRestart && this.run.checksStarts) ctx.fact(cannotRecover, failedRecovery(ended, 1));
-    else reportCrash(ctx, crash);
+    if (crash === undefined) stopAtErrorExit(ctx, ended.code, causeOf(ended));
+    else if (isFailedRestart && this.run.checksStarts)
+      stopAtCrashWith(ctx, crash, () => ctx.fact(cannotRecover, failedRecovery(ended, 1)));
+    else stopAtCrash(ctx, crash);
   }
 }
 

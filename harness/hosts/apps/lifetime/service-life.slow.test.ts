@@ -50,12 +50,14 @@ it.each<[string, object, number, RegExp]>([
   ["has a rate limit", web("dial()", "$status = 429 if $count > 60"), 3, /first run.*failed without any fault.*429/],
   ["exits with 0", { ...web(quit(0)), restart: "on-failure" }, 1, /code 0 and stays down, because it has `restart: on-failure`/],
   ["runs out of restarts", { ...web(quit(1)), restart: "on-failure:2" }, 1, /used up those restarts.*no database/],
-  ["crashes and is restarted", { ...web(crash), restart: "always" }, 0, /SIGSEGV.* restarted by its policy/],
+  ["crashes and is restarted", { ...web(crash), restart: "always" }, 1, /web died of SIGSEGV/],
+  ["exits and is restarted", { ...web(quit(1)), restart: "always" }, 0, /code 1 and was restarted by its policy/],
+  ["crashes without any fault", { ...web("dial()", `${crash} if $count == 9`), restart: "always" }, 1, /web died of SIGSEGV/],
   [
     "loses a worker",
     web("kill ALRM, $child; wait; dial()", `$child ||= fork || do { close C; $SIG{ALRM} = sub { ${crash} }; sleep 9999 }`),
-    0,
-    /a child process of web/,
+    1,
+    /a child process of web, died of SIGSEGV/,
   ],
 ])("judges a server that %s", async (_name, server, status, pattern) => {
   const result = await run(server);

@@ -1,8 +1,9 @@
 /** The life of a container in a scenario that tests a service. Its exits follow its restart policy. */
 
-import { remark } from "../../machine/activity.ts";
 import type { RestartPolicy } from "../../machine/containers.ts";
-import { type Circumstances, type ExitVerdict, isExpected } from "../../machine/exit-rule.ts";
+import type { Crash } from "../../machine/crash.ts";
+import { observeCrash } from "../../machine/crash-reports.ts";
+import { type Circumstances, type ExitVerdict, isExpected, judgeExit } from "../../machine/exit-rule.ts";
 import type { ContainerExit, Exit } from "../../machine/process.ts";
 import type { RecoveryFailure } from "../../machine/restart-invariant.ts";
 import type { AfterExit, EndedProcess } from "../../machine/supervisor.ts";
@@ -145,22 +146,31 @@ export class ServiceLife extends ServerLife {
     return next ?? usual;
   }
 
+  /** A restart policy decides what follows an exit, and excuses no crash. */
   protected override judge(exit: Exit, node: Circumstances): ExitVerdict {
-    if (this.sequel !== undefined) return { kind: "legitimate", why: this.sequel.why };
-    if (node.isTerminating) return { kind: "legitimate", why: "after SIGTERM" };
-    if (node.isJoining && this.policy.after !== "no exit") return { kind: "legitimate", why: "while it was starting" };
-    return super.judge(exit, node);
+    const verdict = super.judge(exit, this.withPeers(node));
+    return verdict.kind === "violation" || this.sequel === undefined ? verdict : { kind: "legitimate", why: this.sequel.why };
   }
 
-  protected override judgeChild(): ExitVerdict {
-    return { kind: "legitimate", why: "inside its container" };
+  protected override judgeChild(exit: Exit): ExitVerdict {
+    return judgeExit(exit, this.withPeers(this.circumstancesInside(exit)));
   }
 
-  private warnOfHiddenCrash(): void {
-    const service = this.run.serviceOf?.(this.id) ?? this.role;
-    const advice = this.machine.isSupervised ? "" : ', and `restart: "no"` makes it a violation';
-    const text = `${service} crashed, and only its restart policy brought it back; its unplanned exit has the error${advice}`;
-    remark("warning", text, 1, { isFirst: true });
+  /** After a fault the run goes on, because a container that stays down or keeps crashing violates `starts`. */
+  protected override report(ended: EndedProcess, node: Circumstances): void {
+    if (node.isCalm || ended.crash === undefined) super.report(ended, node);
+    else observeCrash(this.machine.ctx, ended.crash);
+  }
+
+  protected override reportChild(crash: Crash, name: string): void {
+    if (this.machine.ctx.isCalm) super.reportChild(crash, name);
+    else observeCrash(this.machine.ctx, crash, name);
+  }
+
+  /** A database that shuts down or starts says so in a response, which no failed call shows. */
+  private withPeers(node: Circumstances): Circumstances {
+    const awaitsPeer = node.awaitsPeer === true || (node.isJoining === true && this.policy.after !== "no exit");
+    return { ...node, awaitsPeer, mayHaveUnseenError: this.missesPeer(this.run.cluster.nowUs) };
   }
 
   private get policy(): RestartPolicy {
@@ -172,7 +182,8 @@ export class ServiceLife extends ServerLife {
     const child = this.crashedChild;
     if (ended.crash !== undefined || ended.code === 0 || child?.exit.code !== ended.code) return ended;
     const isRecent = this.run.cluster.nowUs - child.atUs <= Math.min(wrapperExitUs, 1_000 * ended.uptimeMs);
-    return isRecent ? { ...ended, crash: child.exit.crash } : ended;
+    const { crash, diskError, peerError } = child.exit;
+    return isRecent ? { ...ended, crash, diskError, peerError } : ended;
   }
 
   private noteStart(): void {
@@ -227,7 +238,6 @@ export class ServiceLife extends ServerLife {
     const hasLaterFault = this.settledUs !== undefined && this.missesPeer(this.settledUs);
     const context = { isStarting, hasLaterFault, missesPeer: this.missesPeer(this.startedUs), excuse: this.excuseFor(ended) };
     this.sequel = this.restarts.onExit(policy, ended, context);
-    if (this.sequel.isHiddenCrash === true) this.warnOfHiddenCrash();
     if (this.sequel.delayMs !== undefined) return undefined;
     const failure = stayingDown(policy, ended, this.lastLine);
     // A kill may interrupt this handler before the exit.

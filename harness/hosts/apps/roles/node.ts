@@ -20,7 +20,7 @@ export function loadNodeRole(app: BundledApp, role: HostedRole): RoleHost {
   const afterSetup = makeSetups();
   return {
     releaseOn(ctx, fromScenario) {
-      const { env, args } = app.definition.roles[role.name] as AppRole;
+      const { env, args, expectedExits } = app.definition.roles[role.name] as AppRole;
       const options: NodeMachineOptions = {
         ...app.machineOptions,
         program: app.programOf(role.program),
@@ -32,6 +32,7 @@ export function loadNodeRole(app: BundledApp, role: HostedRole): RoleHost {
         facts: app.definition.facts,
         ...(args !== undefined && { argv: withSecretsLearned(args) }),
         entry: role.entry,
+        expectedExits,
         missed: warnOfMissed(role.name, app.root, app.from),
       };
       const setup = role.setup && { ...options, ...role.setup, program: app.programOf(role.setup.program) };

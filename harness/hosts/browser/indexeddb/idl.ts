@@ -1,5 +1,7 @@
 /** The errors of IndexedDB, and the conversions that Web IDL applies to arguments. */
 
+import { markError } from "../../nodejs/fault-errors.ts";
+
 type ErrorName =
   | "AbortError"
   | "ConstraintError"
@@ -17,6 +19,11 @@ type ErrorName =
 /** The messages are Chromium's where libraries are known to match them. */
 export function failure(name: ErrorName, message: string): DOMException {
   return new DOMException(message, name);
+}
+
+/** Only a full disk exceeds the quota. */
+export function quotaError(): DOMException {
+  return markError(failure("QuotaExceededError", "The quota has been exceeded."), { diskError: "the disk was full" });
 }
 
 /** Unlike `String`, it refuses a symbol. */

@@ -18,7 +18,7 @@ import { clone } from "../clone.ts";
 import type { Bound } from "./bindings.ts";
 import type { UndoLog } from "./entries.ts";
 import { Target } from "./events.ts";
-import { failure } from "./idl.ts";
+import { failure, quotaError } from "./idl.ts";
 import type { StoreLocks } from "./locks.ts";
 import { type Access, showAccess } from "./notes.ts";
 import { Request } from "./request.ts";
@@ -214,7 +214,7 @@ export class Transaction extends Target {
       const error = failure("UnknownError", "The transaction was committed with an unhandled error.");
       this.settle(actor, error, `a request failed with ${this.lateError.name} after commit()`);
     } else if (this.accesses.some(({ action }) => action === "put") && this.db.isOverQuota())
-      this.settle(actor, failure("QuotaExceededError", "The quota has been exceeded."), "the quota was exceeded");
+      this.settle(actor, quotaError(), "the quota was exceeded");
     else this.settle(actor, null, undefined);
   }
 

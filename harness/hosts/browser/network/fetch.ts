@@ -9,7 +9,7 @@ import { exchange, type Flow, type Head, type Receiver } from "../../nodejs/fetc
 import type { PageLoad } from "../page-load.ts";
 import { sizeOfBody } from "./body-size.ts";
 import { sendDetached } from "./keepalive.ts";
-import { withBrowserErrors } from "./response.ts";
+import { networkError, withBrowserErrors } from "./response.ts";
 
 export const userAgent = "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36";
 
@@ -123,7 +123,7 @@ export function createFetch(load: PageLoad, builtin: (name: string) => unknown):
         : withBrowserErrors(response);
     } catch (error) {
       // Libraries know a network error by Chromium's message.
-      throw error instanceof TypeError && error.message === "fetch failed" ? new TypeError("Failed to fetch") : error;
+      throw error instanceof TypeError && error.message === "fetch failed" ? networkError("Failed to fetch") : error;
     } finally {
       keepaliveBytes -= bytes;
     }

@@ -1,8 +1,15 @@
 /** A response of Node.js, with the errors that Chromium has for a connection that breaks during the body. Libraries know them by their messages. */
 
+import { markError } from "../../nodejs/fault-errors.ts";
+
+/** A page learns nothing about the cause, so the error has none. */
+export function networkError(message: string): TypeError {
+  return markError(new TypeError(message), { what: "a request failed" });
+}
+
 function rethrowAs(message: string): (error: unknown) => never {
   return (error) => {
-    throw error instanceof TypeError && error.message === "terminated" ? new TypeError(message) : error;
+    throw error instanceof TypeError && error.message === "terminated" ? networkError(message) : error;
   };
 }
 

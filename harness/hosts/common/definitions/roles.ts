@@ -36,6 +36,8 @@ export interface AppRole {
   readonly hosts?: readonly string[];
   /** In an app with devices, `false` spares the role from the restarts of `supports: [persistence]`, as a server needs that keeps its data in memory. Default: true. */
   readonly persistent?: boolean;
+  /** Ways in which it may stop on purpose in the simulation. They are counted, and are not a violation. The server must still come back. */
+  readonly expectedExits?: readonly ExpectedExit[];
   /** Command-line arguments. */
   readonly args?: readonly string[];
   /** The number of nodes, unless the scenario overrides it. Default: 1. */

@@ -70,7 +70,7 @@ it("starts all services at once, so that one may use up its restarts before its 
   expect(said).toContain("and has used up those restarts");
 });
 
-it("warns first of a crash that a policy hides, and of data in an anonymous volume, but not of a job", async () => {
+it("counts an exit that a policy follows with a restart, and warns of data in an anonymous volume, but not of a job", async () => {
   const fragile = script(
     "until wget -qO /tmp/index.html db; do sleep 1; done; httpd -h /tmp; while wget -qO- db; do sleep 1; done; exit 7",
     {
@@ -81,7 +81,7 @@ it("warns first of a crash that a policy hides, and of data in an anonymous volu
   describe({ services }, { ...ofService, faults: [{ kill: "db", for: "5s" }] });
   const { status, said } = await seedquake();
   expect(status, said).toBe(0);
-  expect(said).toMatch(/as expected [^:]* warning: web crashed, and only its restart policy brought it back/);
+  expect(said).toMatch(/unplanned exit: web exited with code 7 and was restarted by its policy/);
   expect(said.match(/data in the anonymous volume \S+/g)).toEqual(["data in the anonymous volume /tmp,"]);
   expect(said).not.toContain("no restart policy");
 });

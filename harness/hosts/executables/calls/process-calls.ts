@@ -1,6 +1,6 @@
 /** The system calls that create, replace, end and wait for threads and processes. See clone(2), execve(2) and wait(2). */
 
-import { remark } from "../../machine/activity.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import { AT_EMPTY_PATH, AT_FDCWD } from "../../syscalls/abi/files.ts";
 import {
   __WALL,
@@ -100,8 +100,8 @@ function forkProcess(parent: LinuxProcess, sharesMemory: boolean): LinuxProcess 
 function refuseProcess({ table, kernel }: LinuxProcess): never {
   const zombies = [...table.processes.values()].filter(({ isOrphan, exitStatus }) => isOrphan && exitStatus !== undefined);
   if (kernel.container?.hasInit === false && zombies.length > maxProcesses / 2)
-    remark(
-      "warning",
+    recordObservation(
+      "process-limit",
       "a container is full of zombies, because its first process does not wait for orphans; give its service `init: true`",
     );
   return kernel.unsupported(`more than ${maxProcesses} processes`, "EAGAIN");

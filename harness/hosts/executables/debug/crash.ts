@@ -4,9 +4,9 @@ import { basename } from "node:path/posix";
 import type { CallStack, StackFrame } from "../../../sim/servers/activity.ts";
 import { shortened } from "../../../text/data.ts";
 import { parseLogLine } from "../../../text/log-lines.ts";
-import { remark } from "../../machine/activity.ts";
-import type { Crash } from "../../machine/crash.ts";
+import { type Crash, withoutValues } from "../../machine/crash.ts";
 import { signals } from "../../machine/linux-numbers.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import { formOf, lastLineIn, type PrintedLine, readCrash } from "../../machine/printed.ts";
 import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGPIPE, SIGSEGV, SIGSYS, SIGTRAP } from "../../syscalls/abi/signals.ts";
 import { FailedCalls } from "../../syscalls/exits/failed-calls.ts";
@@ -14,8 +14,8 @@ import type { Kernel } from "../../syscalls/kernel.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
 import { exitCodeOf, signalOf, statusOfExit } from "../tasks/exit.ts";
 import type { LinuxProcess, Thread } from "../tasks/tasks.ts";
-import { isInProgram, tracebackHeading, uncaughtIn } from "./exceptions.ts";
-import { describeFrame, stackOf, Warnings } from "./stacks.ts";
+import { inJavaThread, isInProgram, tracebackHeading, uncaughtIn } from "./exceptions.ts";
+import { describeFrame, stackOf } from "./stacks.ts";
 import type { Workers } from "./workers.ts";
 
 /** With SIGABRT a program chooses to stop, and with SIGILL or SIGTRAP it often does. */
@@ -33,6 +33,10 @@ const maxPlaceOffset = 300;
 const lastWords = { ms: 1_000, lines: 2_000 } as const;
 /** How C libraries, Rust and most assertion macros word a failure. */
 const assertionMessage = /\bassert(?:ion)?\b.*\bfail|\bfailed assert|\bcheck failed: /i;
+
+/** The panics that Rust raises for a programming error. */
+const rustRuntimeError =
+  /^panic: (?:index out of bounds|(?:range \w+|slice|byte) index|attempt to |called `Option::unwrap\(\)` on a `None`|(?:RefCell )?already (?:mutably )?borrowed)/;
 
 type Calls = ReturnType<FailedCalls["explain"]>;
 
@@ -102,7 +106,7 @@ export class Crashes {
   /** Follows what a thread prints, since the runtimes of Rust, Java and Python report the death of a thread in no other way. */
   onLine(thread: Thread, printed: PrintedLine, isContinuation = false): void {
     const { process } = thread;
-    const { unmasked: line, masked } = printed;
+    const { unmasked: line } = printed;
     this.linesOfLastText.set(process, isContinuation ? (this.linesOfLastText.get(process) ?? 0) + 1 : 1);
     this.rememberPlace(printed);
     this.rememberLine(thread, printed);
@@ -116,11 +120,21 @@ export class Crashes {
       this.panics.set(thread, { stack: stackOf(thread) });
       this.onCrash?.(thread);
     } else if (/^Exception in thread [^"].*:$/.test(line)) this.dying.add(thread);
-    else if (/^(?!Traceback)\S/.test(line) && this.dying.delete(thread)) this.warn(thread, `an uncaught ${masked.split(":")[0]}`);
-    else {
-      const [, name, exception] = /^Exception in thread "(.*)" ([\w.$]+)/.exec(line) ?? [];
-      if (exception !== undefined && name !== "main") this.warn(thread, `an uncaught ${exception}`);
+    else if (this.dying.has(thread) && /^(?!Traceback)\S/.test(line)) this.completeTraceback(thread);
+    else if (/^Exception in thread "(?!main")/.test(line)) {
+      const crash = readCrash(this.kernel.host.mask, (form) => inJavaThread(printed[form]));
+      if (crash !== undefined) this.onThreadDeath(thread, crash);
     }
+  }
+
+  /** Python prints the exceptions that the thread has handled first, and those are not complete. */
+  private completeTraceback(thread: Thread): void {
+    const lines = this.lastWordsOf(thread.process);
+    const ending = { code: 0, linesOfLastText: 1, isTraceLogged: false };
+    const crash = readCrash(this.kernel.host.mask, (form) => uncaughtIn(formOf(lines, form), ending));
+    if (crash === undefined) return;
+    this.dying.delete(thread);
+    this.onThreadDeath(thread, crash);
   }
 
   /** Undefined for an exit, or a signal that does not come from an error of the program. `thread`: the one that ends the process. */
@@ -142,7 +156,10 @@ export class Crashes {
     const isMistake = crash?.isAccidental === true || crash?.isAssertion === true;
     if (hasListened || (isMistake && (isChildOfListener || workers.includes(process)))) return crash;
     if (isChildOfListener && crash?.isException === true)
-      this.kernel.part(Warnings).onWarning?.(`a child process has died of ${crash.message}`);
+      recordObservation(
+        "unplanned-exit",
+        `a child process of ${this.kernel.host.ctx.role} died of ${withoutValues(crash.message)}`,
+      );
     this.lastChild = crash && { code, crash };
     return undefined;
   }
@@ -159,7 +176,10 @@ export class Crashes {
   /** A supervisor may end a worker with SIGABRT to get a core file. That is counted among the exits. */
   private isEndedByOther({ signalsFromOthers, executable }: LinuxProcess, signal: number): boolean {
     if (!crashes.includes(signal) || !signalsFromOthers.has(signal)) return false;
-    remark("exit", `a process of ${basename(executable)} was ended with ${nameOfSignal(signal)} by another process of its node`);
+    recordObservation(
+      "unplanned-exit",
+      `a process of ${basename(executable)} was ended with ${nameOfSignal(signal)} by another process of its node`,
+    );
     return true;
   }
 
@@ -240,11 +260,15 @@ export class Crashes {
     const crash = { sourceLine, isAssertion: assertionMessage.test(line.unmasked) };
     panic.crash = readCrash(this.kernel.host.mask, (form) => ({ ...crash, message: `panic: ${shortened(line[form], 200)}` }))!;
     this.log(thread, panic.crash.message, panic.stack);
-    if (thread.tid !== thread.process.pid) this.warn(thread, sourceLine === undefined ? "a panic" : `a panic at ${sourceLine}`);
+    if (thread.tid !== thread.process.pid)
+      this.onThreadDeath(thread, { ...panic.crash, isAccidental: rustRuntimeError.test(`panic: ${line.unmasked}`) });
   }
 
-  private warn({ process }: Thread, what: string): void {
-    this.kernel.part(Warnings).onWarning?.(`a thread of ${process.executable.replace(/^.*\//, "")} has had ${what}`);
+  private onThreadDeath(thread: Thread, crash: Crash): void {
+    const { life, ctx } = this.kernel.host;
+    const { diskError, peerError } = this.kernel.part(FailedCalls).explain(thread, true);
+    const event = `a thread of ${basename(thread.process.executable)} in ${ctx.role} died of`;
+    life?.onSurvivedError({ event, crash, diskError, peerError });
   }
 
   /** Reports find these lines: see report/servers/failure/stack-traces.ts. */

@@ -35,6 +35,16 @@ describe("a trace", () => {
   });
 });
 
+it("the death of a thread is a violation only for a programming error", async () => {
+  const expectThread = (handler: string, status: number, text: RegExp) => {
+    const work = ["def work():", "  try: {}['lease']", `  except KeyError: ${handler}`];
+    write("program", "import threading, time", ...work, "threading.Thread(target=work).start(); time.sleep(999)");
+    return expectScript(once(`${python} program`), pause, status, text);
+  };
+  await expectThread("raise", 1, /a thread of python\S* in app died of an uncaught KeyError in work/);
+  await expectThread("raise OSError('no lease')", 0, /excused: a thread of python\S* in app died of an uncaught OSError/);
+});
+
 describe("a programming error in a process without a port", { tags: "gate" }, () => {
   const supervise = `while :; do ${python} program; sleep 5; done`;
 

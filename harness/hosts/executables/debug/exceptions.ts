@@ -85,6 +85,12 @@ function fromJava(lines: readonly string[], ending: Ending): Crash | undefined {
   return lines.some((line) => line.startsWith('Exception in thread "main" ')) ? crash : ofOtherThread(crash, ending);
 }
 
+/** The exception in the first line of the JVM's report, which has no place yet. */
+export function inJavaThread(line: string): Crash | undefined {
+  const text = /^Exception in thread ".*?" ([\w.$]+.*)/.exec(line)?.[1];
+  return text === undefined ? undefined : exception(text, undefined, undefined);
+}
+
 function fromNode(lines: readonly string[]): Crash | undefined {
   if (!/^Node\.js v\d+\.\d+\.\d+$/.test(lines.at(-1) ?? "")) return undefined;
   const start = lines.findLastIndex((line) => /^\w*Error\b/.test(line));

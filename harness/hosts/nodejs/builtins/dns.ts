@@ -22,7 +22,11 @@ export function makeDns(proc: AppProcess): {
   const find = (name: string): string => {
     if (/^[\d.]+$/.test(name)) return name;
     const address = host.lookUp(name);
-    if (address === undefined) throw unknownHost(name);
+    if (address === undefined) {
+      const error = unknownHost(name);
+      proc.failures?.onUnreachable(host.resolve(name), error);
+      throw error;
+    }
     return name === "localhost" ? "127.0.0.1" : address;
   };
   const lookup = (name: string, given: Options | number | Done, last?: Done): void => {

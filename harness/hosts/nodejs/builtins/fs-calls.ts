@@ -86,9 +86,11 @@ export function makeFileCalls(proc: AppProcess) {
     } catch (error) {
       if (error instanceof FileError && error.code === "ENOENT" && path !== undefined)
         proc.missed("file", `/${files.split(path).join("/")}`);
-      if (error instanceof FileError) throw fileError(error.code, syscall, path, dest);
-      if (error instanceof DiskError) throw fileError(error.kind === "full" ? "ENOSPC" : "EIO", syscall, path, dest);
-      throw error;
+      if (!(error instanceof FileError || error instanceof DiskError)) throw error;
+      const code = error instanceof FileError ? error.code : error.kind === "full" ? "ENOSPC" : "EIO";
+      const failed = fileError(code, syscall, path, dest);
+      if (code === "EIO" || code === "ENOSPC") proc.failures?.onFailure({ diskError: `${syscall} failed with ${code}` }, failed);
+      throw failed;
     }
   };
   const descriptor = (fd: number, syscall: string): Descriptor => {

@@ -202,6 +202,8 @@ export class Socket extends Duplex {
         );
       this[owner].soon(() => {
         const error = isReleased ? unreachableHost(name, port) : unknownHost(name);
+        if (isReleased) this[owner].failures?.onFailure({ what: "an address had become unreachable" }, error);
+        else this[owner].failures?.onUnreachable(this[owner].host.resolve(name), error);
         if (!isReleased) this.emit("lookup", error, undefined, undefined, name);
         this.connecting = false;
         this.destroy(error);
@@ -220,6 +222,7 @@ export class Socket extends Duplex {
       connected: this[owner].inContext(() => {
         if (this.destroyed) return;
         this.connecting = false;
+        this[owner].failures?.onConnect(this);
         this.setAddresses(peer, address, port, connection.localPort);
         this.touch();
         connection.keepAlive(this.keepAliveMs);
@@ -233,6 +236,7 @@ export class Socket extends Duplex {
     };
     const connection = this[owner].host.tcp.connect(peer, destination.port, end, undefined, destination);
     this.connection = connection;
+    this[owner].failures?.onOpen(this, peer, false);
     this.tap = this[owner].host.instruments?.tap(this[owner], connection);
     this[owner].handles.add(this.keepsAlive);
     if (net.isIP(name) === 0) process.nextTick(() => this.emit("lookup", null, address, 4, name));
@@ -244,6 +248,7 @@ export class Socket extends Duplex {
     this.connection = connection;
     this[owner].handles.add(this.keepsAlive);
     const { peer } = connection;
+    this[owner].failures?.onOpen(this, peer, true);
     this.setAddresses(
       peer,
       peer === this[owner].host.id ? loopback : this[owner].host.address(peer),
@@ -270,6 +275,7 @@ export class Socket extends Duplex {
   private receiver(address: string, port: number) {
     const take = (bytes: Buffer): void => {
       this.bytesRead += bytes.length;
+      this[owner].failures?.onData(this);
       this.touch();
       if (this.onread) this.callOnread(bytes);
       else if (!this.push(bytes)) this.connection?.pause();
@@ -278,6 +284,7 @@ export class Socket extends Duplex {
     const takeFor = this[owner].inContext((request: string | undefined, bytes: Buffer) => asRequest(request, () => take(bytes)));
     const end = (): void => {
       noteFailure(this[owner], this);
+      if (!this.writableEnded) this[owner].failures?.onBreak(this);
       this.push(null);
       // As Node does: an end is noticed although nobody reads.
       if (this.readableLength === 0) this.read(0);
@@ -293,6 +300,7 @@ export class Socket extends Duplex {
         this.connecting = false;
         this.connection = undefined;
         const error = refused ? socketError(code, "connect", address, port) : socketError(code, during);
+        this[owner].failures?.onBreak(this, error);
         if (during === "read") afterMicrotasks(() => this.destroy(error));
         else this.destroy(error);
       },
@@ -327,6 +335,7 @@ export class Socket extends Duplex {
   override write(...args: unknown[]): boolean {
     if (this.allowHalfOpen || !this.readableEnded || !this.writableEnded) return super.write(...(args as [string]));
     const error = Object.assign(new Error("This socket has been ended by the other party"), { code: "EPIPE" });
+    this[owner].failures?.onBreak(this, error);
     const done = args.at(-1);
     if (typeof done === "function") process.nextTick(done, error);
     this.destroy(error);
@@ -350,12 +359,15 @@ export class Socket extends Duplex {
       return;
     }
     if (this.connection === undefined || this.connection.failure !== undefined || this[owner].dead) {
-      done(socketError(this.connection?.failure ?? "EPIPE", "write"));
+      const error = socketError(this.connection?.failure ?? "EPIPE", "write");
+      this[owner].failures?.onBreak(this, error);
+      done(error);
       return;
     }
     const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
     this.touch();
     this.written += bytes.length;
+    this[owner].failures?.onSend(this);
     // An HTTP response is mutated separately, as a "reply".
     const isResponse = this.server !== null && Reflect.get(this, "_httpMessage") != null;
     const { connection, tap } = this;
@@ -383,6 +395,7 @@ export class Socket extends Duplex {
 
   override _destroy(error: Error | null, done: Done): void {
     noteFailure(this[owner], this);
+    this[owner].failures?.onClose(this, error);
     this.connecting = false;
     this.idle?.cancel();
     const { connection, full } = this;
@@ -418,6 +431,7 @@ export class Socket extends Duplex {
     this.idle = this[owner]
       .after(this.timeout ?? 0, () => {
         this.idle = undefined;
+        this[owner].failures?.onTimeout(this);
         this.emit("timeout");
       })
       .unref();

@@ -2,6 +2,7 @@
 
 import type { Agent, IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
+import { currentProcess } from "../app-process.ts";
 import type { HttpModule } from "../builtins/http.ts";
 
 export interface Outgoing {
@@ -37,7 +38,8 @@ export interface Flow {
 }
 
 export function otherSideClosed(): Error {
-  return Object.assign(new Error("other side closed"), { name: "SocketError", code: "UND_ERR_SOCKET" });
+  const error = Object.assign(new Error("other side closed"), { name: "SocketError", code: "UND_ERR_SOCKET" });
+  return currentProcess()?.failures?.markIfFailed(error) ?? error;
 }
 
 /** Where the server just closes, node:http reports ECONNRESET without a system call, and fetch has a code of its own. */

@@ -90,6 +90,8 @@ export class Vfs {
       const code = work();
       return typeof code === "number" ? code : result.ok;
     } catch (error) {
+      if (error instanceof DiskError || (error instanceof FileError && error.code === "EIO"))
+        this.proc.failures?.onFailure({ diskError: "a disk error in SQLite" });
       if (error instanceof DiskError) return error.kind === "full" && failure === result.write ? result.full : failure;
       if (!(error instanceof FileError)) this.proc.host.escaped(error as Error);
       return failure;

@@ -86,6 +86,10 @@ export class AbsentFeatures {
     this.suspects = this.suspects.filter((suspect) => suspect.tid !== tid);
   }
 
+  forgetUntil(untilMs: number): void {
+    this.suspects = this.suspects.filter(({ atMs }) => atMs > untilMs);
+  }
+
   /** The features that may have ended the program, the latest last. */
   causesOfDeath(nowMs: number, lastLines: readonly string[]): string[] {
     const recent = this.suspects.filter(({ atMs }) => nowMs - atMs < this.survivalMs);

@@ -18,7 +18,7 @@ const receivingCalls = new Set(["read", "readv", "recvfrom", "recvmsg"]);
 const socketCalls = new Set([...receivingCalls, "write", "writev", "sendto", "sendmsg", "sendfile", "connect", "getsockopt"]);
 const connectionErrors = (["ECONNREFUSED", "ECONNRESET", "EPIPE", "ETIMEDOUT"] as const).map((name) => -errorNumber(name));
 
-type Loss = Omit<PeerError, "isLastEvent"> & { readonly atMs: number };
+type Loss = Required<Omit<PeerError, "isLastEvent">> & { readonly atMs: number };
 
 /** What a process has sent or received last over TCP. */
 export interface Transfer {

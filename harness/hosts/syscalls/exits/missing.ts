@@ -33,6 +33,8 @@ export function describeMissing(what: string, lastWords: string | undefined, can
 
 export class MissingFeatures {
   readonly absent = new AbsentFeatures(survivalMs);
+  /** What the program has asked for until this time, in ms, is not why it ends. */
+  outlivedMs = Number.NEGATIVE_INFINITY;
   private readonly onUnsupported: MissingOptions["onUnsupported"];
   private readonly survived: Set<string>;
   /** When the program first asked for each. */
@@ -81,6 +83,13 @@ export class MissingFeatures {
   onAccept(nowMs: number): void {
     const untilMs = Math.max(nowMs - reactionMs, this.listenedAtMs ?? 0);
     for (const [what, atMs] of this.askedAtMs) if (atMs <= untilMs) this.survived.add(what);
+    this.outlive(untilMs);
+  }
+
+  /** The program still served at this time, or was told to stop then. Nothing that it has asked for or printed before is why it ends. */
+  outlive(untilMs: number): void {
+    this.outlivedMs = Math.max(this.outlivedMs, untilMs);
+    this.absent.forgetUntil(untilMs);
     if (this.last !== undefined && this.last.atMs <= untilMs) this.last = undefined;
     this.absentPaths.clear();
   }
@@ -95,7 +104,9 @@ export class MissingFeatures {
   private causeOfDeath(nowMs: number, lastLines: readonly string[]): string | undefined {
     const isQuoted = lastLines.some((line) => anyRefusalMessage.test(line));
     const isSuspect = (what: string): boolean => isQuoted || this.unhandled.has(what);
-    const recent = [...this.askedAtMs].flatMap(([what, atMs]) => (nowMs - atMs < survivalMs && isSuspect(what) ? what : []));
+    const recent = [...this.askedAtMs].flatMap(([what, atMs]) =>
+      nowMs - atMs < survivalMs && atMs > this.outlivedMs && isSuspect(what) ? what : [],
+    );
     const suspects = [...recent, ...this.absent.causesOfDeath(nowMs, lastLines)].filter((what) => !this.survived.has(what));
     if (suspects.length > 0) return suspects.join(" and ");
     if (this.last !== undefined && lastLines.some((line) => refusalMessage.test(line))) return this.last.what;
