@@ -45,12 +45,18 @@ it("no two servers start or restart in the same millisecond, unless a counterexa
   expect(all).toMatch(/n1 recorded "started" \{ ms: \d+ \} at 0 ms, and then n2/);
 });
 
-write("mesh.js", 'import http from "node:http";', 'import net from "node:net";', listens, "net.connect(3000, process.env.PEER);");
-app("mesh", "runs: 5", "cases:", "  calm: {}", "  reset: { faults: [{ disconnect: all, at: 1s }] }");
+write(
+  "mesh.js",
+  'import http from "node:http";',
+  'import net from "node:net";',
+  listens,
+  "net.connect(process.env.TO ?? 3000, process.env.PEER);",
+);
+app("mesh", "runs: 5", "cases:", "  calm: {}", "  refused: { env: { TO: 3001 } }");
 
-it("a server that connects at once finds its peer, and dies at that line when the connection is reset", async () => {
+it("a server that connects at once finds its peer, and dies at that line if the connection is refused", async () => {
   const { said } = await run("mesh.yaml", "--shrink", "none");
   expect(said).toMatch(/✓ as expected mesh.{1,3}calm/);
-  expect(said).toMatch(/ECONNRESET.{0,60}mesh\.js:4/);
+  expect(said).toMatch(/ECONNREFUSED.{0,60}mesh\.js:4/);
   expect(said).not.toContain("harness/");
 });

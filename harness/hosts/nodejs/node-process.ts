@@ -296,7 +296,8 @@ function crashOf(error: unknown, sourceLine: string | undefined): Crash {
   return {
     message: describe(error),
     sourceLine,
-    isException: true,
+    // Like SIGPIPE, a system error that nothing handles is no choice of the program, so SIGTERM does not excuse it.
+    isException: !isOwn || !(error instanceof Error && "syscall" in error),
     isAccidental: isOwn && isProgrammingError(error),
     isAssertion: isOwn && error instanceof Error && error.name === "AssertionError",
   };
