@@ -2,7 +2,7 @@
 
 import { type FileOperation, FormatError, HistoryReader, type RecordedHistory } from "./formats/index.ts";
 import type { Operation } from "./history.ts";
-import { judgeRecorded } from "./judge-recorded.ts";
+import { judgeRecorded, unlessWithoutEvidence } from "./judge-recorded.ts";
 import { checkLinearizable as checkOperations, type LinearizabilityBudget, type LinearizabilityResult } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { modelName, models } from "./models/registry.ts";
@@ -31,9 +31,12 @@ export function judgeEvents(
   const judgement = judgeRecorded(history, model, budget);
   const succeeded = new Set(events.flatMap(({ type, f }) => (type === "ok" ? f : [])));
   const failed = events.find(({ f, process }) => typeof process === "number" && !succeeded.has(f));
-  if (judgement.verdict !== "valid" || failed === undefined) return { history, judgement };
-  const isObserved = vocabulary === "" ? hasResult(events) && usesResults(model, judgement) : history.observations > 0;
-  if (isObserved) return { history, judgement };
+  if (failed === undefined) return { history, judgement };
+  const isBlind =
+    vocabulary === "" && judgement.verdict === "valid"
+      ? !hasResult(events) || !usesResults(model, judgement)
+      : judgement.observation === "no-checkable-response";
+  if (!isBlind) return { history, judgement };
   const error = "firstErrors" in recorded ? recorded.firstErrors.get(failed.f) : undefined;
   const cause = error === undefined ? "" : ` The first one threw ${error}`;
   const reason = `the history is inconclusive, because no "${failed.f}" succeeded, and no other result could have been wrong.${cause}`;
@@ -76,8 +79,8 @@ function hasResult(events: readonly HistoryEvent[]): boolean {
 }
 
 /**
- * Checks what a `HistoryRecorder` has recorded, as `toBeLinearizable` does. The verdict is "unknown" if one kind of operation
- * never succeeded and no other result could have been wrong.
+ * Checks what a `HistoryRecorder` has recorded, as `toBeLinearizable` does. The verdict is "unknown" if no result could have been
+ * wrong, or if no write has a value.
  *
  * @throws HistoryError when the history is malformed
  */
@@ -90,6 +93,7 @@ export function checkLinearizable<In, Out>(
  * Is there one order of the operations, within real time, in which each of them does what the model does?
  *
  * Failed operations did not happen. Crashed ones ("info") may have taken effect at any time after their invocation, or never.
+ * The verdict is "unknown" if no result could have been wrong, or if no write has a value.
  *
  * @throws HistoryError when the history is malformed
  */
@@ -103,10 +107,11 @@ export function checkLinearizable(
   model: Model,
   budget: LinearizabilityBudget = {},
 ): LinearizabilityResult {
-  if (!isRecorded(history)) return checkOperations(history, model, budget);
   // A copy of an included model may have another initial state, and a user's model may have the name of an included one.
   const named = models[modelName(model.name) ?? ""];
   const included = model.step === named?.step || model.step === keyValue.step ? named : undefined;
+  if (!isRecorded(history))
+    return unlessWithoutEvidence(history, included?.name ?? "", () => checkOperations(history, model, budget));
   try {
     const used = included === undefined ? model : { ...included, init: model.init };
     return judgeEvents(history, used, included?.name ?? "", budget).judgement;

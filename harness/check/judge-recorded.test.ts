@@ -83,7 +83,7 @@ describe("an answer of false", () => {
     ["lock", '0>acquire:"a" 0<1 0>release:"a" 0<"a" 1>acquire:"b" 1<1', "invalid"],
     ["set", "0>add:7 0<1 1>add:7 1<0 1>remove:7 1<1 1>remove:7 1<0", "valid"],
     ["set", "0>add:7 0<1 1>add:7 1<1", "invalid"],
-    ["set", "0>add:7 0<7 1>add:1 1<1 1>add:1 1<1", "valid"],
+    ["set", "0>add:7 0<7 1>add:1 1<1 1>add:1 1<1 0>contains:7 0<true", "valid"],
     ["write-once", "0>write:7 0<1 1>write:8 1<0 1>read 1<7", "valid"],
     // The length of a list, or the number of new fields.
     ["fifo-queue", "0>enqueue:7 0<1 0>enqueue:8 0<2 0>dequeue 0<7", "valid"],
@@ -199,7 +199,8 @@ describe("a history that shows nothing", () => {
   it.each([
     ["no answer", "0>write:1 1>read", "unknown"],
     ["only unknown outcomes", "0>write:1 0? 1>read 1?", "unknown"],
-    ["one answer", "0>write:1 0<1 1>read 1?", "valid"],
+    ["only a write that got a response", "0>write:1 0<1 1>read 1?", "unknown"],
+    ["one read that got a response", "0>write:1 0? 1>read 1<1", "valid"],
   ])("%s: %s is %s", (_, shorthand, expected) => {
     expect(judge(shorthand, "register")).toBe(expected);
   });
@@ -209,9 +210,8 @@ describe("a history that shows nothing", () => {
     expect(verdict(text, "register")).toBe("unknown");
     expect(verdict(text, "register", undefined, { nilReads: "absent" })).toBe("valid");
     const stale = asEdn(events("0>write:1 0<1 1>read 1<"));
-    expect(verdict(stale, "register")).toBe("valid");
+    expect(verdict(stale, "register")).toBe("unknown");
     expect(remarks(read(stale, "register"), "--nil absent")).toEqual([
-      "No result in this history says anything about the object, so none could have been wrong.",
       "Not judged: 1 read that returned nil (if nil means that there was no value, add --nil absent).",
     ]);
     expect(verdict(stale, "register", undefined, { nilReads: "absent" })).toBe("invalid");
@@ -283,7 +283,7 @@ describe("Jepsen's rules", () => {
       '0>txn:[["w","x",1]] 0<[["w","x",1]] 1>txn:[["r","x",null],["r","y",null]] 1<[["r","x",null],["r","y",null]]',
     );
     expect(verdict(asJsonLines(all), "multi-register")).toBe("invalid");
-    expect(verdict(asEdn(all), "multi-register")).toBe("valid");
+    expect(verdict(asEdn(all), "multi-register")).toBe("unknown");
     expect(read(asEdn(all), "multi-register").nilReads).toBe(2);
     expect(verdict(asEdn(all), "multi-register", undefined, { nilReads: "absent" })).toBe("invalid");
   });

@@ -1,24 +1,75 @@
 /** The verdict on a recorded history: that of the checker, unless the history shows nothing or its clocks were too coarse. */
 
+import type { ObservationCode } from "../observations/codes/index.ts";
+import type { Observation } from "../observations/observation.ts";
 import { countOf } from "../text/count.ts";
+import { missingEvidence } from "./evidence.ts";
 import type { FileOperation, RecordedHistory } from "./formats/index.ts";
+import type { Operation } from "./history.ts";
 import { checkLinearizable, type LinearizabilityBudget, type LinearizabilityResult } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { hasResponse } from "./remarks.ts";
 
+/** A result, and the observation that has kept it from being "valid", if one has. */
+export type ObservedResult<O extends Operation = FileOperation> = LinearizabilityResult<O> & {
+  readonly observation?: ObservationCode;
+};
+
+export const inconclusiveReason = ({ text }: Observation): string => `the history is inconclusive, because ${text}.`;
+
+function unknownResult<O extends Operation>(
+  observation: Observation,
+  work: Pick<LinearizabilityResult, "engine" | "steps" | "operations">,
+): ObservedResult<O> {
+  const { engine, steps, operations } = work;
+  return {
+    verdict: "unknown",
+    reason: inconclusiveReason(observation),
+    engine,
+    steps,
+    operations,
+    observation: observation.code,
+  };
+}
+
+/** Without values, even a contradiction only shows an error in the recording, so `judge` is not called. */
+export function unlessWithoutEvidence<O extends Operation>(
+  operations: readonly O[],
+  vocabulary: string,
+  judge: () => ObservedResult<O>,
+): ObservedResult<O> {
+  const missing = missingEvidence(operations, vocabulary);
+  if (missing?.code === "writes-without-values") return unknownResult(missing, { engine: "none", steps: 0, operations: 0 });
+  const result = judge();
+  return missing !== undefined && result.verdict === "valid" ? unknownResult(missing, result) : result;
+}
+
 /**
- * Judges a history as it was read. It is "unknown", and not valid, when nothing in it got a response: a failure is no response, and
- * neither is a read of nil that may mean anything.
+ * Judges a history as it was read. It is "unknown", and not valid, when nothing in it could have been wrong, or when the verdict depends on
+ * what a read of nil means. A failure is no response, and neither is a read of nil that may mean anything.
  *
  * @throws HistoryError when the history is malformed
  */
-export function judgeRecorded(
-  history: RecordedHistory,
-  model: Model,
-  budget: LinearizabilityBudget = {},
-): LinearizabilityResult<FileOperation> {
-  const { operations, loose } = history;
+export function judgeRecorded(history: RecordedHistory, model: Model, budget: LinearizabilityBudget = {}): ObservedResult {
   if (!hasResponse(history)) return noResponseResult(history);
+  return unlessWithoutEvidence(history.operations, history.vocabulary, () => {
+    const result = judgeOrder(history, model, budget);
+    const ambiguous = result.verdict === "valid" ? ambiguousNil(history, model, budget) : undefined;
+    return ambiguous === undefined ? result : unknownResult(ambiguous, result);
+  });
+}
+
+function ambiguousNil(history: RecordedHistory, model: Model, budget: LinearizabilityBudget): Observation | undefined {
+  const strict = history.withNilAsAbsent?.();
+  const verdict = strict && judgeOrder(strict, model, budget).verdict;
+  if (verdict === undefined || verdict === "valid") return undefined;
+  const advice = "Add --nil absent if they found no value, or --nil unknown if their results were not recorded";
+  const outcome = verdict === "invalid" ? "invalid" : "undecided";
+  return { code: "ambiguous-nil", text: `it is valid without its reads of nil, and ${outcome} with them. ${advice}` };
+}
+
+function judgeOrder(history: RecordedHistory, model: Model, budget: LinearizabilityBudget): LinearizabilityResult<FileOperation> {
+  const { operations, loose } = history;
   const strict = checkLinearizable(operations, model, budget);
   if (loose === undefined || strict.verdict !== "invalid") return strict;
   const result = restoreOperations(checkLinearizable(loose, model, budget), operations);

@@ -46,9 +46,6 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
       .map(([name, count]) => `the field "${name}" (${countOf(count, "event")}), which has no meaning here`),
   ];
   return [
-    ...(history.observations === 0 && hasResponse(history)
-      ? ["No result in this history says anything about the object, so none could have been wrong."]
-      : []),
     ...(left.length > 0 ? [`Not judged: ${left.join("; ")}.`] : []),
     ...(abandoned > 0
       ? [

@@ -2,6 +2,7 @@
 
 import { styleText } from "node:util";
 import type { Code } from "../codes.ts";
+import type { ObservationCode } from "../observations/codes/index.ts";
 import type { MissingPart } from "../report/missing.ts";
 import type { Paint } from "../report/reporter.ts";
 import { withoutCommands } from "../text/data.ts";
@@ -30,8 +31,11 @@ function withoutPasswords(text: string): string {
   return text.replace(/\b((?:redis|valkey)s?:\/+)\S*@/gi, "$1***@").replace(/(:\/\/)[^\s:/@]*:[^\s/]*@/g, "$1***@");
 }
 
+/** What `seedquake explain` knows. */
+type Explained = Code | ObservationCode;
+
 /** The problems that were reported since the command started. */
-let problems: Code[] = [];
+let problems: Explained[] = [];
 
 export function complain(text: string, ...codes: readonly Code[]): void {
   process.stderr.write(forLog(`${withoutPasswords(text)}\n`));
@@ -39,7 +43,7 @@ export function complain(text: string, ...codes: readonly Code[]): void {
 }
 
 /** Records a problem that a report on standard output already shows, so that its explanation is offered too. */
-export function noteProblem(...codes: readonly (Code | undefined)[]): void {
+export function noteProblem(...codes: readonly (Explained | undefined)[]): void {
   problems.push(...codes.filter((code) => code !== undefined));
 }
 
@@ -47,7 +51,7 @@ export function noteProblem(...codes: readonly (Code | undefined)[]): void {
 export const missingParts: MissingPart[] = [];
 
 /** Returns the codes of all recorded problems and clears them. Called at the end of a command. */
-export function takeProblems(): readonly Code[] {
+export function takeProblems(): readonly Explained[] {
   const all = problems;
   problems = [];
   return all;

@@ -40,11 +40,15 @@ function known(): readonly Known[] {
 }
 
 async function judge({ path, model: name, initial }: Known) {
-  const history = await readHistory(resolve(shared, path), { format: "auto", model: name });
+  // The expected verdicts are those of Knossos, for which a read of nil says nothing.
+  const nil = path.startsWith("knossos/") && ({ nilReads: "unknown" } as const);
+  const history = await readHistory(resolve(shared, path), { format: "auto", model: name, ...nil });
   const first = initial === undefined ? undefined : initialState(name, initial);
   if (first !== undefined && "expected" in first) throw new Error(`${path}: the initial value should be ${first.expected}`);
   const model = { ...models[name]!, ...(first !== undefined && { init: first.state }) };
-  return Object.assign(judgeRecorded(history, model), { hasSuccess: history.operations.some(({ outcome }) => outcome === "ok") });
+  const isBlind = ({ f }: { readonly f?: string }): boolean => f === "write" || (f === "add" && name === "counter");
+  const hasEvidence = history.operations.some(({ input, outcome }) => outcome === "ok" && !isBlind(Object(input)));
+  return Object.assign(judgeRecorded(history, model), { hasEvidence });
 }
 
 describe.skipIf(!existsSync(table))("recorded histories", () => {
@@ -65,9 +69,9 @@ describe.skipIf(!existsSync(table))("recorded histories", () => {
   });
 
   it.each(all)("$path ($model) is $expected", async (one) => {
-    const { verdict, reason, hasSuccess } = await judge(one);
-    // Knossos passes two histories in which every operation failed. They show nothing, as Elle says of such histories too.
-    expect(verdict, reason).toBe(hasSuccess ? one.expected : "unknown");
+    const { verdict, reason, hasEvidence } = await judge(one);
+    // Knossos and Jepsen pass some histories in which no read has a result. Those show nothing.
+    expect(verdict, reason).toBe(hasEvidence ? one.expected : "unknown");
   });
 
   it.skipIf(!all.some(({ path }) => path === "real/redis-failover.jsonl"))(

@@ -91,7 +91,10 @@ export const gCounter = judgedBy(
   (describe) => replicaCheckers("counter", describe),
 );
 
-const duplicatedDelivery = { code: "warning", text: "a value was delivered more than once, which total-queue allows" } as const;
+const duplicatedDelivery = {
+  code: "tolerated-anomaly",
+  text: "a value was delivered more than once, which total-queue allows",
+} as const;
 
 export const totalQueue = judgedBy(
   "total-queue",

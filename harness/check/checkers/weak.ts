@@ -28,7 +28,10 @@ function converges(kind: ReplicatedType, describe: Describe, lastReads = oneRead
   return notingUnread(checker);
 }
 
-const lostWrites = { code: "warning", text: "the last reads lack acknowledged updates, which replicas-agree allows" } as const;
+const lostWrites = {
+  code: "tolerated-anomaly",
+  text: "the last reads lack acknowledged updates, which replicas-agree allows",
+} as const;
 
 /** For a store that may lose writes, as in a failover with asynchronous replication. On request. */
 export function replicasAgree(kind: ReplicatedType, describe: Describe, lastReads = oneRead): Checker {

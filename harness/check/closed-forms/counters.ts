@@ -2,14 +2,20 @@
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
-import { Numbers, rankEvents } from "./columns.ts";
-import { type ClosedFormResult, type Columns, type Form, invalid, VALID } from "./form.ts";
+import { Numbers, prefix, rankEvents } from "./columns.ts";
+import { type ClosedFormResult, type Columns, type Form, invalid, uncovered, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";
+import { orderSums } from "./sums.ts";
 import { Heap } from "./sweep.ts";
 
 const ADD = 1;
 /** A read; for fetch-add, one that returned. */
 const READ = 2;
+/** An addition in a history with different amounts. `x` has its own. */
+const ADD_AMOUNT = 3;
+
+/** With fewer timed-out additions the general search is quick, and it explains a contradiction in more detail. */
+const minTimeoutsForSums = 12;
 
 /** `x` is an amount, or what was read; divided by the one amount that is added, and from 0. */
 function readCounter(operations: readonly Operation[], model: Model): Columns | string {
@@ -23,7 +29,7 @@ function readCounter(operations: readonly Operation[], model: Model): Columns | 
     if (f === "add") {
       if (!Number.isSafeInteger(value)) return "an amount is not a whole number";
       if (value === 0) continue;
-      if (amount !== 0 && value !== amount) return "different amounts are added";
+      if (amount !== 0 && value !== amount) return readAmounts(operations, model);
       amount = value as number;
       kind[i] = ADD;
     } else if (output !== undefined) {
@@ -34,6 +40,53 @@ function readCounter(operations: readonly Operation[], model: Model): Columns | 
   const a = new Int32Array(0);
   if (amount !== 0) for (let i = 0; i < size; i++) x[i]! /= amount;
   return { size, kind, a, b: a, ids: 0, ...rankEvents(operations), x };
+}
+
+/** For `orderSums`. A counter that only shrinks is mirrored, and a read without a result is an addition of 0. */
+function readAmounts(operations: readonly Operation[], model: Model): Columns | string {
+  const amounts = operations.map(({ input }): number => (Object(input).f === "add" ? Object(input).value : 0));
+  if (operations.filter(({ outcome }) => outcome === "info").length < minTimeoutsForSums) return "different amounts are added";
+  const sign = amounts.some((amount) => amount < 0) ? -1 : 1;
+  if (amounts.some((amount) => sign * amount < 0)) return "amounts are both added and subtracted";
+  const total = amounts.reduce((sum, amount) => sum + amount, model.init as number);
+  if (![...amounts, model.init, total].every(Number.isSafeInteger)) return "an amount is not a whole number";
+  const kind = Uint8Array.from(operations, ({ input, output }) =>
+    Object(input).f === "add" || output === undefined ? ADD_AMOUNT : READ,
+  );
+  const x = Float64Array.from(operations, ({ output }, i) => {
+    if (kind[i] === ADD_AMOUNT) return sign * amounts[i]!;
+    return typeof output === "number" ? sign * (output - (model.init as number)) : Number.NaN;
+  });
+  const a = new Int32Array(0);
+  return { size: operations.length, kind, a, b: a, ids: 0, ...rankEvents(operations), x };
+}
+
+const hasAmounts = ({ kind }: Columns): boolean => kind.includes(ADD_AMOUNT);
+
+const ofKind = ({ kind }: Columns, wanted: number): number[] => [...kind.keys()].filter((i) => kind[i] === wanted);
+
+const orderAmounts = (columns: Columns): ReturnType<typeof orderSums> =>
+  orderSums(columns, ofKind(columns, ADD_AMOUNT), ofKind(columns, READ));
+
+/** Only the return of a read can make a history invalid. Bisection finds the first that does. */
+function decideAmounts(columns: Columns): ClosedFormResult {
+  const order = orderAmounts(columns);
+  if (order === "undecided") return uncovered("too many combinations of amounts");
+  if (order !== "invalid") return VALID;
+  const { ret } = columns;
+  const reads = ofKind(columns, READ).sort((a, b) => ret[a]! - ret[b]!);
+  let [low, high] = [0, reads.length - 1];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (orderAmounts(prefix(columns, ret[reads[middle]!]!, counterForm)) === "invalid") high = middle;
+    else low = middle + 1;
+  }
+  const read = reads[high]!;
+  return invalid(
+    [read],
+    (say) => `${say(read)}, but no choice among the additions gives both that sum and those of the other reads`,
+    true,
+  );
 }
 
 /**
@@ -153,6 +206,7 @@ function replayCounter({ kind, x }: Columns, order: Int32Array): boolean {
   for (let n = 0; n < order.length; n++) {
     const i = order[n]!;
     if (kind[i] === ADD) sum++;
+    else if (kind[i] === ADD_AMOUNT) sum += x![i]!;
     else if (kind[i] === READ && x![i] !== sum) return false;
   }
   return true;
@@ -160,10 +214,13 @@ function replayCounter({ kind, x }: Columns, order: Int32Array): boolean {
 
 export const counterForm: Form = {
   name: "lazy counting",
-  pending: [0, ADD, 0],
+  pending: [0, ADD, 0, ADD_AMOUNT],
   read: readCounter,
-  decide: decideCounter,
-  order: orderCounter,
+  decide: (columns) => (hasAmounts(columns) ? decideAmounts(columns) : decideCounter(columns)),
+  order(columns) {
+    const order = hasAmounts(columns) ? orderAmounts(columns) : orderCounter(columns);
+    return typeof order === "string" ? undefined : order;
+  },
   replay: replayCounter,
 };
 

@@ -18,8 +18,10 @@ export function detectFormat(beginning: string, isWhole = false): FormatName | u
   if (/^(?:#[\w.\-/]+\s*)?[[(]?\s*(?:;[^\n]*\n\s*)*(?:#[\w.\-/]+\s*)?\{\s*:/.test(text) || /^[[(]\s*[\])]/.test(text))
     return "edn";
   if (/^\[?\s*\{\s*(?:["']|[A-Za-z_$][\w$]*\s*:)/.test(text)) return isJsonLines(text, isWhole) ? "jsonl" : "json";
-  // The error of an operation may quote JSON.
-  const isJepsen = hasJepsenLines(text.replace(/\{.*/g, "{}"));
+  // Any line of a log may quote JSON, and JSON may quote a line of a log.
+  const isJepsen = hasJepsenLines(text.replace(/\{\s*".*/g, "{}"));
+  // The operations of a log may begin long after its first quotation.
+  if (!isJepsen && !isWhole && /\bjepsen\.[a-z]/.test(text)) return undefined;
   if (!isJepsen && /^[^\n]{1,200}?\{\s*"[^\n]*\}\s*$/m.test(text) && !/^[^\n]*[,;\t]\s*"?\{/m.test(text)) return "jsonl";
   if (/^.*jepsen\.util\s+-\s/m.test(text)) return "etcd-log";
   if (hasJepsenLines(text)) return "jepsen-text";

@@ -30,6 +30,8 @@ export interface RecordedFault extends NemesisEvent {
 
 /** A history as it was read, with what a verdict on it does not cover. */
 export interface RecordedHistory extends FileHistory {
+  /** The included model as whose operations it was read. For any other model it is "". */
+  readonly vocabulary: string;
   readonly faults: readonly RecordedFault[];
   /** What the real-time order was taken from, and whether the lines are in a different order. */
   readonly order: Omit<RealTimeOrder, "numbers" | "loose">;
@@ -44,6 +46,11 @@ export interface RecordedHistory extends FileHistory {
   readonly loose?: readonly FileOperation[];
   /** False for transactions of which only the completions are recorded, so that nothing is known of real time. */
   readonly hasInvocations?: false;
+  /**
+   * Present if reads of nil are left unjudged only because that is the format's default. It returns the history in which they found no
+   * value, or undefined if the model has no such response.
+   */
+  withNilAsAbsent?(): RecordedHistory | undefined;
 }
 
 /** How a history is to be read. */
@@ -139,24 +146,30 @@ export class HistoryReader implements Sink {
         : lacksInvocations
           ? callsOf(this.#withInvocations(), "lines")
           : callsOf(events, wanted);
+    const { nilReads } = this.#reading;
+    if (nilReads !== undefined || shape === undefined || !nilSaysNothing.has(this.#format!))
+      return this.#historyOf(calls, nilReads ?? "absent", lacksInvocations);
+    const history = this.#historyOf(calls, "unknown", lacksInvocations);
+    const withNilAsAbsent = (): RecordedHistory | undefined => {
+      try {
+        return this.#historyOf(calls, "absent", lacksInvocations);
+      } catch (error) {
+        if (error instanceof FormatError) return undefined;
+        throw error;
+      }
+    };
+    return history.nilReads === 0 ? history : { ...history, withNilAsAbsent };
+  }
+
+  #historyOf(calls: Calls, nilReads: "absent" | "unknown", lacksInvocations: boolean): RecordedHistory {
+    const { model, packing, isFile = true } = this.#reading;
     const { numbers: _, loose, ...order } = calls.order;
-    const format = this.#format!;
+    const meaning = { model, shape: shapes.get(model), nilReads, failedCasIsResponse: this.#format === "etcd-log", isFile };
     const recording =
-      packing !== undefined
-        ? packedRecording(calls, packing, this.#timeIsNs)
-        : operationsOf(
-            calls,
-            {
-              model,
-              shape,
-              nilReads: this.#reading.nilReads ?? (shape !== undefined && nilSaysNothing.has(format) ? "unknown" : "absent"),
-              failedCasIsResponse: format === "etcd-log",
-              isFile: this.#reading.isFile ?? true,
-            },
-            this.#timeIsNs,
-          );
+      packing !== undefined ? packedRecording(calls, packing, this.#timeIsNs) : operationsOf(calls, meaning, this.#timeIsNs);
     return {
       ...recording,
+      vocabulary: shapes.has(model) && packing === undefined ? model : "",
       faults: order.differs ? faultsInOrder(this.#faults, calls) : this.#faults,
       order,
       ...(lacksInvocations && { hasInvocations: false }),
@@ -232,7 +245,7 @@ export class HistoryReader implements Sink {
     if (/^\s*```/.test(this.#beginning) && !isWhole) return;
     const text = withoutPreamble(this.#beginning);
     if (isWhole && text.trim() === "") throw new FormatError(0, "a history", "an empty file");
-    const format = detectFormat(text, isWhole);
+    const format = detectFormat(text, isWhole || text.length >= LONGEST_BEGINNING);
     if (format === undefined && !isWhole && text.length < LONGEST_BEGINNING) {
       this.#detectAt *= 4;
       return;
@@ -280,7 +293,6 @@ function packedRecording(calls: Calls, packing: Packing, timeIsNs: boolean): Fil
     unjudgedReads: [],
     negativeResponses: new Map(),
     abandoned,
-    observations: operations.length,
   };
 }
 

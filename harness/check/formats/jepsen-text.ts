@@ -32,13 +32,14 @@ export function jepsenTextReader(sink: Sink): EventReader {
       return;
     }
     const [, process, type, f, rest] = match;
-    const { form, end } = readFirst(rest!, line);
-    const value = toPlain(form);
-    inError = end < rest!.length;
     if (process === ":nemesis") {
+      const { value, hasError } = readNemesisValue(rest!, line);
+      inError = hasError;
       sink.nemesis({ f: f!, value, timeNs: undefined });
       return;
     }
+    const { value, hasError } = readValue(rest!, line);
+    inError = hasError;
     sink.event({
       line,
       process: Number(process),
@@ -50,4 +51,24 @@ export function jepsenTextReader(sink: Sink): EventReader {
       hasError: inError,
     });
   });
+}
+
+interface Columns {
+  readonly value: unknown;
+  readonly hasError: boolean;
+}
+
+function readValue(text: string, line: number): Columns {
+  const { form, end } = readFirst(text, line);
+  return { value: toPlain(form), hasError: end < text.length };
+}
+
+/** A nemesis may return anything, such as the output of a command on several lines. No verdict depends on that, so it may stay text. */
+function readNemesisValue(text: string, line: number): Columns {
+  try {
+    return readValue(text, line);
+  } catch (error) {
+    if (error instanceof FormatError) return { value: text, hasError: true };
+    throw error;
+  }
 }

@@ -45,8 +45,6 @@ export interface FileHistory {
   readonly negativeResponses: ReadonlyMap<string, NegativeResponse>;
   /** Operations whose outcome is unknown although their process went on. */
   readonly abandoned: number;
-  /** Operations whose response says something about the object, so that it could be wrong. */
-  readonly observations: number;
 }
 
 /** The operations that no model judges, each with its outcome. */
@@ -95,7 +93,6 @@ class Interpreter {
     const operations: FileOperation[] = [];
     const others = { failed: [] as FileOperation[], refused: [] as FileOperation[], nil: [] as FileOperation[] };
     let abandoned = 0;
-    let observations = 0;
     for (let i = 0; i < this.#calls.length; i++) {
       const call = this.#calls.get(i);
       const shape = this.#shapeOf(call.invocation);
@@ -107,7 +104,6 @@ class Interpreter {
         continue;
       }
       operations.push(operation);
-      if (operation.outcome === "ok" && (operation.output !== null || shape.isEchoed !== true)) observations++;
     }
     const { failed, refused, nil } = others;
     const nilReads = this.#nilReads + nil.length;
@@ -119,7 +115,6 @@ class Interpreter {
       unjudgedReads: nil,
       negativeResponses: this.#negativeResponses,
       abandoned,
-      observations,
     };
   }
 

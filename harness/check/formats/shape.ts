@@ -21,6 +21,8 @@ export interface OperationShape {
   readonly needsKey?: boolean;
   /** True when the value of an ok repeats that of the invocation, so that an invocation without one takes it from there. */
   readonly isEchoed?: boolean;
+  /** Whether the model accepts this output in every state. Default: it does not. */
+  saysNothing?(output: unknown): boolean;
   /** The output without the reads in it that returned nil, where nil says nothing. */
   withoutNil?(output: unknown): { readonly output: unknown; readonly count: number };
   /** True when a response of false says that nothing was there, unless false was put in. */
@@ -102,6 +104,7 @@ function takesValue(
     takes,
     isEchoed: responses === "anything",
     mayBeNo: responses === "anything",
+    saysNothing: (result) => output === readUnrefusable || (output === yesOrNo && typeof result !== "boolean"),
     input(given, key) {
       const value = taken(given);
       if (value === undefined) return undefined;
@@ -147,6 +150,7 @@ const cas: OperationShape = {
 const contains: OperationShape = {
   ...takesValue("contains"),
   isEchoed: false,
+  saysNothing: () => false,
   digitsMeanNo: () => true,
   responses: "[element, true or false]",
   output: (value) => readBoolean(Array.isArray(value) && value.length === 2 ? value[1] : value),
@@ -222,6 +226,7 @@ function transaction(change: "write" | "append", isRead: (value: unknown) => boo
       return steps === undefined ? undefined : { f: "txn", value: steps };
     },
     isEchoed: true,
+    saysNothing: (steps) => !Array.isArray(steps) || steps.every(([name, , value]) => name === change || value === undefined),
     responses: "the same steps, with what the reads found",
     output: (value) => (value === false ? DID_NOT_HAPPEN : value === null ? null : stepsOf(value)),
   };
@@ -275,6 +280,10 @@ const increment: OperationShape = {
   isEchoed: false,
 };
 const readOffset = (value: unknown): unknown => (value === null || isNatural(value) ? value : undefined);
+const logAppend: OperationShape = {
+  ...takesValue("append", "its offset (a whole number), or null", unlessRefused(readOffset)),
+  saysNothing: (offset) => typeof offset !== "number",
+};
 
 function shape(operations: Readonly<Record<string, OperationShape>>): Shape {
   return new Map(Object.entries(operations));
@@ -302,10 +311,7 @@ export const shapes: ReadonlyMap<string, Shape> = new Map([
   ["unique-ids", shape({ generate: takesNothing("generate", ONE, unlessRefused(readSingle)) })],
   ["mutex", shape({ acquire: mutexOperation("acquire"), release: mutexOperation("release") })],
   ["lock", shape({ acquire: takesOwner("acquire"), release: takesOwner("release") })],
-  [
-    "log",
-    shape({ append: takesValue("append", "its offset (a whole number), or null", unlessRefused(readOffset)), read: logRead }),
-  ],
+  ["log", shape({ append: logAppend, read: logRead })],
   ["consensus", shape({ propose: takesValue("propose", ONE, unlessRefused(readSingle)) })],
 ]);
 

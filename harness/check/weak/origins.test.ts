@@ -53,9 +53,9 @@ test.each(kinds)("%s may lose updates, but invents none and ends in agreement", 
   expect(result([first], [read, two], [second], ...last(two, two))).toBe("unexpected");
   expect(result([first, "fail"], ...last(one, one))).toBe("unexpected");
   const emptied = judge(workload, [first], ...last(initial, initial));
-  expect(emptied).toMatchObject({ result: "valid", isTested: false, finding: { remarks: [{ kind: "warning" }] } });
+  expect(emptied).toMatchObject({ result: "valid", isTested: false, finding: { observations: [{ code: "tolerated-anomaly" }] } });
   const kept = judge(workload, [first], ...last(one, one));
-  expect([kept.isTested, kept.finding.remarks]).toEqual([true, undefined]);
+  expect([kept.isTested, kept.finding.observations]).toEqual([true, undefined]);
 });
 
 test("a record is there at most once, in any order", () => {

@@ -1,7 +1,8 @@
 /** Formats the verdict of `seedquake check` on a recorded history, for people and for programs. */
 
 import type { FileOperation, RecordedHistory } from "../../check/formats/index.ts";
-import type { LinearizabilityResult, Model } from "../../check/index.ts";
+import type { Model } from "../../check/index.ts";
+import type { ObservedResult } from "../../check/judge-recorded.ts";
 import { countUnjudged, remarks } from "../../check/remarks.ts";
 import { findLikelyCause } from "../../check/search/near-cause.ts";
 import { describeOperation, formatLines, formatMilliseconds } from "../../check/sentences.ts";
@@ -9,7 +10,7 @@ import type { Paint } from "../../report/index.ts";
 import { count, visible } from "../../report/words/text.ts";
 
 /** A verdict on a recorded history. */
-export type Judgement = LinearizabilityResult<FileOperation>;
+export type Judgement = ObservedResult;
 
 /** A verdict with what it was given on. */
 export interface Judged {
@@ -54,6 +55,7 @@ export function jsonLine(file: string, ms: number, judged: Judged, withWitness: 
     operations,
     engine,
     reason,
+    observation: judgement.observation,
     ...(cause !== undefined && { cause }),
     order: history.order.by,
     notJudged: countUnjudged(history),

@@ -113,7 +113,7 @@ it.runIf(process.platform === "linux")("a refused history is closed (only Linux 
 });
 
 it("brackets in a string are no nesting", async () => {
-  expect(await statusOf(`${event(`"${deep}"`)}\n${event(`"${deep}"`, "ok")}\n`, "register")).toBe(0);
+  expect(await statusOf(`${event(`"${deep}"`)}\n${event(`"${deep}"`, "ok")}\n`, "register")).toBe(3);
 });
 
 it.skipIf(!existsSync("/dev/full"))("a full standard output is one line and status 2", () => {

@@ -3,11 +3,13 @@
 import { Option } from "commander";
 import { anomalyEvidence } from "../../check/checkers/consistency.ts";
 import { judgementOf, linearizability } from "../../check/checkers/linearizable.ts";
+import { missingEvidence } from "../../check/evidence.ts";
 import { type ChosenFields, formatNames, initialState, type OrderedBy, type Role, roles } from "../../check/formats/index.ts";
 import { unjudgedOperations } from "../../check/formats/recording.ts";
 import { HistoryError, type LinearizabilityBudget, type Model } from "../../check/index.ts";
-import { judgeRecorded } from "../../check/judge-recorded.ts";
+import { inconclusiveReason, judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
+import { hasResponse } from "../../check/remarks.ts";
 import { withinTime } from "../../project/foreign-code.ts";
 import { HistoryFileError, importModel, isModelFile, readHistory } from "../../project/histories.ts";
 import type { RecordedHistory as PageHistory } from "../../report/html/recorded-page.ts";
@@ -226,14 +228,8 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
   if (judgement === undefined) return timeIsUp(file, model, flags, "judged");
   const judged: Judged = { judgement, history, model, modelName: known };
   const { verdict } = judgement;
-  if (verdict !== "valid")
-    noteProblem(
-      verdict === "invalid"
-        ? linearizability
-        : history.operations.some(({ outcome }) => outcome === "ok")
-          ? "too-hard-to-check"
-          : "not-answered",
-    );
+  if (verdict === "invalid") noteProblem(linearizability);
+  if (verdict === "unknown") noteProblem(judgement.observation ?? (hasResponse(history) ? "too-hard-to-check" : "not-answered"));
   if (flags.json !== true) out(verdictLine(file === "-" ? "standard input" : file, model, took, judgement, paint));
   const linesOf = (what: Judged): readonly string[] =>
     flags.json === true ? [jsonLine(file, took, what, flags.witness === true)] : explanation(what, flags.witness === true);
@@ -275,9 +271,12 @@ async function checkPromise(file: string, { model, reading, judge }: PromiseChec
   }
   const took = performance.now() - start;
   if (found === undefined) return timeIsUp(file, model, flags, "judged");
+  const missing = found.result.verdict === "valid" ? missingEvidence(history.operations, history.vocabulary) : undefined;
+  if (missing !== undefined)
+    found = { ...found, result: { ...found.result, verdict: "unknown", reason: inconclusiveReason(missing) } };
   const { result, count, operation } = found;
   const { verdict, consistency, reason, anomalies } = result;
-  if (verdict !== "valid") noteProblem(verdict === "invalid" ? "anomaly" : "not-answered");
+  if (verdict !== "valid") noteProblem(verdict === "invalid" ? "anomaly" : (missing?.code ?? "not-answered"));
   if (flags.json === true) out(anomalyJson(file, took, found, history, model));
   else {
     out(verdictLine(name, model, took, { verdict, operations: count, engine: consistency }, paint));
