@@ -20,7 +20,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 20.20.2 }
       - run: npm ci
-      - run: npx seedquake run --queue "$QUEUE" --time 5h --seed random --fail-on-skip
+      - run: npx seedquake run --queue "$QUEUE" --time 5h --seed random
       - uses: actions/upload-artifact@v7
         if: always()
         with: { name: reports, path: reports }

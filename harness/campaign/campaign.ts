@@ -78,7 +78,7 @@ export interface Campaign {
   readonly notes?: readonly string[];
   /** What an acknowledged write had, or else what the built-in client asks for. One of `notes` has it too. */
   readonly guarantee?: string;
-  /** For Linux servers: routine notes on how far the search went. Reports have them among the notes, and the console only with `--verbose`. */
+  /** Routine notes on how far the search went. Reports have them among the notes, and the console only with `--verbose`. */
   readonly statistics?: readonly string[];
   /** What its runs have observed, with the class of each. The most frequent ones are also in `notes`, as sentences. */
   readonly observations?: readonly (Classified & CountedObservation)[];
@@ -151,6 +151,8 @@ export interface SkippedScenario<Left = ScenarioHead> {
   readonly reason: string;
   /** It had to run, so the suite does not pass. */
   readonly isError: boolean;
+  /** Whether `--no-fail-on-skip` accepts the skip. */
+  readonly isOptional?: boolean;
 }
 
 /** A whole invocation of `seedquake run`. `Left` describes a scenario that did not run. */

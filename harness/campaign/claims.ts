@@ -1,12 +1,26 @@
-/** The entries of `supports` that a pass has not tested, because none of their faults had an effect. */
+/** The entries of `supports` that a campaign has not tested, because none of their faults had an effect. */
 
-import { notTested } from "../text/notes.ts";
+import type { Observation } from "../observations/observation.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Campaign } from "./campaign.ts";
+import type { CampaignTotals } from "./totals.ts";
 
 /** The faults that test each entry. `failover` needs more than the effect of a fault: see servers/failover-claim.ts. */
 export const faultsOfClaims: Readonly<Record<string, readonly string[]>> = {
-  persistence: ["kill", "power-cut", "terminate", "crash", "crash-loop", "rolling-restart", "recreate"],
+  persistence: [
+    "kill",
+    "power-cut",
+    "terminate",
+    "crash",
+    "crash-loop",
+    "rolling-restart",
+    "recreate",
+    "reboot",
+    "upgrade",
+    "downgrade",
+    "close",
+  ],
+  reconnection: ["disconnect", "half-open"],
   recreation: ["recreate"],
   membership: ["add-server", "remove-server", "replace-server", "remove-others"],
   "overlapping-changes": ["remove-others"],
@@ -44,16 +58,26 @@ export function untestedClaims({ supports = [], faults }: Scenario, { planned, e
     if (words === undefined || words.some((word) => effective.has(word))) return [];
     const listed = words.filter((word) => faults.some(({ fault }) => fault === word));
     const tried = words.filter((word) => planned.has(word));
-    let why = `the scenario has none of its faults, such as ${words[0]}`;
-    if (tried.length > 0) why = `its faults had no effect (${tried.join(", ")})`;
-    else if (listed.length > 0) why = `no run had one of its faults (${listed.join(", ")})`;
+    const add = faults.length === 0 ? "add `faults: [tolerated]`" : "add one, or remove the entry";
+    let why = `the scenario has none of its faults, such as ${words[0]}; ${add}`;
+    if (tried.length > 0) why = `its faults had no effect (${tried.join(", ")}); more runs may be needed`;
+    else if (listed.length > 0) why = `no run had one of its faults (${listed.join(", ")}); more runs are needed`;
     return { claim, words, text: `\`supports: [${claim}]\`, because ${why}` };
   });
 }
 
-/** The notes of a pass. If the members can change, their own note has the reason. */
-export function claimNotes(scenario: Scenario, { effects, metrics }: Pick<Campaign, "effects" | "metrics">): string[] {
-  return untestedClaims(scenario, faultEvidenceOf(scenario, effects))
-    .filter(({ claim }) => claim !== "membership" || metrics.membership === undefined)
-    .map(({ text }) => notTested(text));
+/** `text` continues "not tested: ". */
+export const claimNotTested = (claim: string, text: string): Observation => ({ code: "claim-not-tested", place: claim, text });
+
+/** A restart tests `persistence` whatever has caused it, such as a restart policy after a full disk. */
+export function claimsWithoutFaults(scenario: Scenario, { effects, hasRestart }: CampaignTotals): Observation[] {
+  return untestedClaims(scenario, faultEvidenceOf(scenario, Object.fromEntries(effects)))
+    .filter(({ claim }) => claim !== "persistence" || !hasRestart)
+    .map(({ claim, text }) => claimNotTested(claim, text));
+}
+
+/** Any added server has an effect, so only the counts show whether a removed one has returned. */
+export function untestedRejoin({ supports }: Scenario, { metrics }: CampaignTotals): Observation[] {
+  if (!supports?.includes("rejoin") || (metrics.metrics().membership?.rejoined ?? 0) > 0) return [];
+  return [claimNotTested("rejoin", "`supports: [rejoin]`, because no removed server was added again; more runs may be needed")];
 }

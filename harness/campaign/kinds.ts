@@ -1,5 +1,6 @@
 /** What a kind of system adds to a campaign. A protocol needs next to nothing, and the others share the code in `servers/`. */
 
+import type { Observation } from "../observations/observation.ts";
 import type { FoundFailure } from "../run/failure/failure.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
@@ -8,8 +9,10 @@ import { type RunOptions, runOnce } from "../run/simulate.ts";
 import type { KindNotes, Outcome } from "./campaign.ts";
 import type { Dispatch, Steps } from "./dispatch.ts";
 import type { Confirmed } from "./failure-groups.ts";
+import type { Ending } from "./rules/rule.ts";
 import type { SeedOptions, SeedSetting, SeedSteps } from "./seed-steps.ts";
 import { markBrokenSetUp, unrepeatedStart } from "./servers/broken-set-up.ts";
+import { serverDemands } from "./servers/demands.ts";
 import { isTracedAsFound } from "./servers/failure-handling.ts";
 import { type ServerFailureOptions, ServerFailures } from "./servers/failures.ts";
 import { type KnownStalls, runUnlessKnown } from "./servers/known-stalls.ts";
@@ -53,6 +56,8 @@ export interface CampaignKind {
   readonly doTask: typeof doServerTask;
   failureSteps(dispatch: Dispatch, prepared: Prepared, options: KindOptions): FailureSteps;
   notes(prepared: Prepared, outcome: Outcome, isPass: boolean): KindNotes;
+  /** What the scenario demands of this kind, and no run has tested. All runs have passed. */
+  untestedDemands(prepared: Prepared, totals: CampaignTotals, ending: Ending): readonly Observation[];
 }
 
 /** Returns the value without waiting for a task. */
@@ -84,6 +89,7 @@ const protocol: CampaignKind = {
   failureSteps: () => ({ announce() {}, preview: () => atOnce(undefined), firstCuts: atOnce, withEvidence: (found) => found }),
   // With `strategy: reactive`, a protocol borrows the search of the servers.
   notes: (prepared, outcome, isPass) => (outcome.metrics.search === undefined ? {} : serverNotes(prepared, outcome, isPass)),
+  untestedDemands: () => [],
 };
 
 const servers: CampaignKind = {
@@ -99,6 +105,7 @@ const servers: CampaignKind = {
   doTask: doServerTask,
   failureSteps: (dispatch, prepared, options) => new ServerFailures(dispatch, prepared, options),
   notes: serverNotes,
+  untestedDemands: serverDemands,
 };
 
 /** The reactive search may measure the standard disruptions, whose skipped rows need make-up runs. */

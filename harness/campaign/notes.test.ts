@@ -13,17 +13,17 @@ import { campaignOf, catalogue, runWith, scenarioWith, searchWith } from "./test
 
 describe("not tested", () => {
   const gapsOf = (keys: string, effects: Record<string, number>): readonly string[] =>
-    groupNotes(campaignOf(scenarioWith(keys), [runWith({ effects })]).notes).notTested;
+    groupNotes(campaignOf(scenarioWith(keys), [runWith({ effects })], { asked: 1 }).notes).notTested;
   const claims = "supports: [persistence, clock-jumps, disk-errors]\nfaults: [tolerated]";
   const effects = { "tolerated-kill.1": 1, "tolerated-clock-jump.1": 0, "tolerated-pause.1": 0 };
 
   it("has each entry of `supports` whose faults had no effect", () => {
     expect(gapsOf(claims, effects).filter((gap) => gap.startsWith("`supports"))).toEqual([
-      "`supports: [clock-jumps]`, because its faults had no effect (clock-jump)",
+      "`supports: [clock-jumps]`, because its faults had no effect (clock-jump); more runs may be needed",
       expect.stringMatching(/^`supports: \[disk-errors\]`, because no run had one of its faults \(full-disk/),
     ]);
     expect(gapsOf("supports: [persistence]", {})).toContain(
-      "`supports: [persistence]`, because the scenario has none of its faults, such as kill",
+      "`supports: [persistence]`, because the scenario has none of its faults, such as kill; add `faults: [tolerated]`",
     );
   });
 
@@ -31,6 +31,11 @@ describe("not tested", () => {
     const gaps = gapsOf(claims, effects);
     expect(gaps).toContain("faults that had no effect in any run: pause");
     expect(gaps).toContainEqual(expect.stringMatching(/^faults that no run had: power-cut, terminate, partition/));
+  });
+
+  it("counts every fault that restarts a node for `persistence`", () => {
+    const restarts = faults.filter(({ traits }) => traits?.stopsNode !== undefined && traits.destroysState !== true);
+    expect(faultsOfClaims["persistence"]).toEqual(expect.arrayContaining(restarts.map(({ word }) => word)));
   });
 
   it("knows only faults that exist", () => {

@@ -5,13 +5,10 @@ import { describeExtent } from "../run/metrics/extent.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import { isFromOtherEdition } from "../scenario/stored/edition.ts";
-import { countOf } from "../text/count.ts";
 import { definedFields, unlessEmpty } from "../text/fields.ts";
-import { notTested, warning } from "../text/notes.ts";
-import { formatUs } from "../text/units.ts";
+import { listed, notTested, withoutLevel } from "../text/notes.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Campaign, Outcome } from "./campaign.ts";
-import { claimNotes } from "./claims.ts";
 import { campaignKindOf } from "./kinds.ts";
 import { unaskedNotes } from "./requests.ts";
 
@@ -24,6 +21,10 @@ export function notesOf(
   const { scenario, protocol } = prepared;
   const isPass = outcome.invalid === 0 && (outcome.valid > 0 || outcome.runs === 0) && scenario.explicit === undefined;
   const ofKind = campaignKindOf(prepared).notes(prepared, outcome, isPass);
+  const undeclared = (isPass && scenario.notesOnPass) || [];
+  // A protocol states its fault model in its definition, so the faults outside that model are no gap of its test.
+  const isProtocol = prepared.world.policy.kind === "protocol";
+  const statistics = [...(ofKind.statistics ?? []), ...(isProtocol ? undeclared.map(withoutLevel) : [])];
   const notes = [
     outcome.invalid === 0 && earlierVersionNotes(scenario),
     ofKind.first,
@@ -37,23 +38,22 @@ export function notesOf(
     outcome.notes,
     outcome.coverage && searchGaps(prepared),
     isPass && unaskedNotes(requests, protocol.builtInClient !== undefined),
-    isPass && scenario.notesOnPass,
-    isPass && outcome.valid > 0 && claimNotes(scenario, outcome),
+    isProtocol ? [] : undeclared,
     ofKind.untested,
   ].flatMap((list) => list || []);
-  return definedFields({ guarantee: ofKind.guarantee, notes: unlessEmpty(notes), statistics: ofKind.statistics });
+  return definedFields({ guarantee: ofKind.guarantee, notes: unlessEmpty(notes), statistics: unlessEmpty(statistics) });
 }
 
 /** The warning on a saved failure of another edition that passes. There is none for the variations of a regression, which would repeat it. */
 export function earlierVersionWarning(scenario: Scenario): string | undefined {
   if (!isFromOtherEdition(scenario) || scenario.variations !== undefined) return undefined;
-  const listed = scenario.recorded?.search?.suite ?? scenario.file;
-  return `saved by an earlier version, so its bug may be fixed, or may be out of its plan's reach; if it is fixed, save it again by running ${listed} with --save`;
+  const suite = scenario.recorded?.search?.suite ?? scenario.file;
+  return `saved by an earlier version, so its bug may be fixed, or may be out of its plan's reach; if it is fixed, save it again by running ${suite} with --save`;
 }
 
 function earlierVersionNotes(scenario: Scenario): string[] {
   const text = earlierVersionWarning(scenario);
-  return text === undefined ? [] : [warning(text)];
+  return text === undefined ? [] : [listed("outdated", text)];
 }
 
 function extentNotes({ limits, longestOutageUs }: Scenario, { metrics: { extent } }: Outcome): string[] {
@@ -76,23 +76,15 @@ const rejoinNote = notTested(
 );
 
 /** A campaign with a violation has no such note, as its runs may have ended before their changes did. */
-function membershipNotes({ settleUs }: Scenario, { valid, invalid, metrics: { membership } }: Outcome): string[] {
+function membershipNotes({ supports }: Scenario, { valid, invalid, metrics: { membership } }: Outcome): string[] {
   if (membership === undefined || valid === 0 || invalid > 0) return [];
-  const { accepted, overlapped, rejoined, refused, open, stuck, stuckSeed } = membership;
+  const { accepted, overlapped, rejoined, refused, open } = membership;
   const others = `${refused} refused, ${open} without a known outcome`;
   const counts =
     accepted === 0
       ? notTested(`membership, because no change was accepted (${others})`)
       : `membership changes: ${accepted} accepted, of which ${overlapped} overlapped a fault; ${others}`;
-  const gaps = accepted > 0 && rejoined === 0 ? [rejoinNote] : [];
-  if (stuck === 0) return [counts, ...gaps];
-  return [
-    warning(
-      `${countOf(stuck, "membership change")} still had no outcome ${formatUs(settleUs)} after all faults had ended, as \`replay\` shows with \`--seed ${stuckSeed}\`. Either the cluster can no longer complete a change, or it does not accept a repeated request for one that is already in effect`,
-    ),
-    counts,
-    ...gaps,
-  ];
+  return accepted > 0 && rejoined === 0 && !supports?.includes("rejoin") ? [counts, rejoinNote] : [counts];
 }
 
 /** With a smaller share of the planned operations, the figures describe a much lighter load than the scenario states. */

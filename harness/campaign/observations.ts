@@ -5,12 +5,22 @@ import type { Classified } from "../observations/notes.ts";
 import type { CountedObservation, Observation } from "../observations/observation.ts";
 import { neverSucceeded } from "../run/metrics/operation-kinds.ts";
 import type { Prepared } from "../run/prepared.ts";
+import { claimsWithoutFaults, untestedRejoin } from "./claims.ts";
+import { campaignKindOf } from "./kinds.ts";
+import { uncheckedResponses } from "./rules/checks.ts";
 import type { Ending } from "./rules/rule.ts";
+import { limitsWithoutValue, unfinishedChanges } from "./tested.ts";
 import type { CampaignTotals } from "./totals.ts";
 
 /** Each finds what the scenario demands and no run has tested. A failure is always observed by a run, so that its seed repeats it. */
-const finders: readonly ((prepared: Prepared, totals: CampaignTotals) => readonly Observation[])[] = [
+const finders: readonly ((prepared: Prepared, totals: CampaignTotals, ending: Ending) => readonly Observation[])[] = [
   (_, { operationKinds }) => neverSucceeded(operationKinds),
+  ({ scenario }, totals) => claimsWithoutFaults(scenario, totals),
+  ({ scenario }, totals) => untestedRejoin(scenario, totals),
+  limitsWithoutValue,
+  uncheckedResponses,
+  unfinishedChanges,
+  (prepared, totals, ending) => campaignKindOf(prepared).untestedDemands(prepared, totals, ending),
 ];
 
 /** A replay, a regression and a single seed repeat a given run, and are not meant to test all that their scenario demands. */
@@ -26,7 +36,7 @@ export function observationsOf(prepared: Prepared, totals: CampaignTotals, endin
   // A run that fails or has no verdict may end early, so the gaps of its campaign mean nothing.
   const hasGaps = scenario.expect.kind === "valid" && totals.counts.valid === totals.runs && totals.runs > 0;
   const ofAllRuns = hasGaps
-    ? finders.flatMap((find) => find(prepared, totals)).map((one) => ({ ...one, times: 0, runs: 0 }))
+    ? finders.flatMap((find) => find(prepared, totals, ending)).map((one) => ({ ...one, times: 0, runs: 0 }))
     : [];
   return [...totals.observations.data(), ...ofAllRuns].map((one): CampaignObservation => {
     const observed = classOf(one, scenario.allow);

@@ -55,7 +55,7 @@ type Results = Pick<Campaign, "runs" | "valid" | "invalid" | "unknown" | "events
 
 /** The fields that have the same form for one run and for many. */
 type Summable = Pick<Run, "events" | "virtualUs" | "operations" | "operationKinds" | "serverRequests" | "alerts"> &
-  Pick<Run, "facts" | "mixtures" | "notes" | "coverage" | "refutesShortWait">;
+  Pick<Run, "facts" | "mixtures" | "notes" | "coverage" | "refutesShortWait" | "hasRestart">;
 
 /** Totals as a journal stores them. An optional field is absent if it is empty, or if an earlier release wrote the journal. */
 export interface TotalsData extends Summable {
@@ -107,6 +107,7 @@ export class CampaignTotals {
   readonly unconfirmed = new Map<string, UnconfirmedRuns>();
   /** Whether a run has looked like a known stall, and turned out differently after the full wait. */
   hasMistakenStall = false;
+  hasRestart = false;
   /** The lowest other seed that could not be judged. */
   unjudged: Unjudged | undefined;
   exceeded: Exceeded | undefined;
@@ -191,6 +192,7 @@ export class CampaignTotals {
       kinds: [...this.failureGroups],
       firstSeeds: this.firstSeeds?.data(),
       unconfirmed: unlessEmpty([...this.unconfirmed]),
+      hasRestart: this.hasRestart || undefined,
       refutesShortWait: this.hasMistakenStall || undefined,
       notes: unlessEmpty([...this.notes]),
       observations: unlessEmpty(this.observations.data()),
@@ -253,6 +255,7 @@ export class CampaignTotals {
     this.alerts = addScores(this.alerts, more.alerts);
     for (const key of ["facts", "mixtures", "notes"] as const) for (const name of more[key] ?? []) this[key].add(name);
     this.coverage ??= more.coverage;
+    this.hasRestart ||= more.hasRestart === true;
     this.hasMistakenStall ||= more.refutesShortWait === true;
   }
 

@@ -10,8 +10,9 @@ import { workloads } from "../workloads/index.ts";
 import { policies } from "../worlds/policy.ts";
 import { simulated } from "../worlds/simulated.ts";
 import type { Campaign } from "./campaign.ts";
+import { whyUnchecked } from "./rules/checks.ts";
 import { emptyTotals } from "./totals.ts";
-import { exitStatus, judgeCampaign, uncheckedWarning } from "./verdict.ts";
+import { exitStatus, judgeCampaign } from "./verdict.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const text = `
@@ -119,7 +120,7 @@ it("warns of Linux servers whose responses nothing judges", () => {
   const servers = { ...catalogue, protocols: [{ ...register, invariants: [], workloads: ["register", "requests"], world }] };
   const warningOf = (workload: string) => {
     const scenario = `protocol: abd-register\nworkload: { ${workload}: { operations: 10, within: 1s } }`;
-    return uncheckedWarning(prepare(loadScenario(scenario, "x.yaml", servers), servers));
+    return whyUnchecked(prepare(loadScenario(scenario, "x.yaml", servers), servers));
   };
   expect(warningOf("requests")).toContain("there is no invariant to check");
   expect(warningOf("register")).toBeUndefined();

@@ -1,29 +1,27 @@
 /** Makes the result of a campaign from its totals: the verdict of the rules, its notes, and what a pass rules out. Pure. */
 
 import { describeCoverage } from "../check/coverage.ts";
+import { classOf } from "../observations/allow.ts";
 import { observationNotes } from "../observations/notes.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { enumerates } from "../run/seeds.ts";
 import { countOf } from "../text/count.ts";
-import { warning } from "../text/notes.ts";
 import type { Campaign, Failure } from "./campaign.ts";
 import { upgradeNotes } from "./findings/upgrades.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
 import { notesOf } from "./notes.ts";
 import { observationsOf } from "./observations.ts";
 import { unaskedServers } from "./requests.ts";
-import { uncheckedWarning } from "./rules/checks.ts";
 import { applyRules, type Judgement } from "./rules/index.ts";
 import { unconfirmedStallsOf } from "./rules/outcomes.ts";
 import type { Ending } from "./rules/rule.ts";
 import { coveredFiles } from "./servers/coverage.ts";
-import { otherRunNotes } from "./servers/notes.ts";
+import { differingTraces } from "./servers/notes.ts";
 import { countTestingRuns, unseenNotes, whyNoWorkload } from "./tested.ts";
 import { thoroughnessOf } from "./thoroughness.ts";
 import type { CampaignTotals } from "./totals.ts";
 
 export { codeOf, endsEnumeration, extent, isExpected } from "./expectation.ts";
-export { uncheckedWarning };
 
 /** What was run, apart from its totals. */
 export interface CampaignEnd extends Ending {
@@ -47,12 +45,10 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const cutShort = isCutShort ? `; cut short by --time after only ${totals.runs} of ${end.cutShortOf} runs` : "";
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const results = totals.results();
-  const unchecked = verdict === "as expected" ? uncheckedWarning(prepared) : undefined;
-  const observations = observationsOf(prepared, totals, end);
+  const ofTraces = differingTraces(failures).map((one) => ({ ...one, class: classOf(one, scenario.allow), times: 0, runs: 0 }));
+  const observations = [...observationsOf(prepared, totals, end), ...ofTraces];
   const notes = [
-    ...(unchecked === undefined ? [] : [warning(unchecked)]),
     ...upgradeNotes(scenario, totals),
-    ...otherRunNotes(failures),
     ...judgement.notes,
     ...(results.notes ?? []),
     ...observationNotes(observations, scenario.allow, verdict === "as expected"),

@@ -80,5 +80,9 @@ export const workersOption = (): Option =>
     .default(availableParallelism(), "one for each core");
 
 export function failOnSkipOption(): Option {
-  return new Option("--fail-on-skip", "exit with 3 if this computer cannot run a scenario, instead of only warning");
+  return new Option("--fail-on-skip", "exit with 3 if this computer cannot run a scenario").default(true);
+}
+
+export function noFailOnSkipOption(): Option {
+  return new Option("--no-fail-on-skip", "only list the scenarios that this computer cannot run");
 }

@@ -10,6 +10,7 @@ import { type InputPath, type Inputs, joinInputs } from "../scenario/inputs.ts";
 import { type OwnFiles, ownPath, textsOf } from "../scenario/user-files.ts";
 import { importsOf } from "./imports.ts";
 import { namedBy, originsIn } from "./load.ts";
+import { oldVersionsIn } from "./old-versions.ts";
 import { placesOf } from "./places.ts";
 
 /** By scenario file. A suite has no entry, and is an input of the files that it lists. */
@@ -51,7 +52,8 @@ interface Named {
 }
 
 function namedIn(file: string, own: OwnFiles | undefined, builtIn: string | undefined): Named {
-  const texts = isFile(file) ? textsOf(readFileSync(file, "utf8")) : [];
+  const source = isFile(file) ? readFileSync(file, "utf8") : "";
+  const texts = textsOf(source);
   const loaded = joinInputs(Object.values(own?.names[file] ?? {}).map((name) => own?.inputs?.[name] ?? {}));
   const paths: InputPath[] = [{ path: resolve(file) }];
   const modules: string[] = [];
@@ -72,7 +74,9 @@ function namedIn(file: string, own: OwnFiles | undefined, builtIn: string | unde
     if (ownPath.test(text) && !ofLoader.some((one) => one.path === real)) modules.push(real);
   }
   const kinds = texts.includes("protocol") ? (["protocol"] as const) : [];
-  return { inputs: joinInputs([{ kinds, paths }, loaded]), modules };
+  const refs = oldVersionsIn(source).flatMap(({ git }) => (git === undefined || /^[0-9a-f]{7,64}$/.test(git) ? [] : git));
+  const unknown = refs.map((ref) => `its old version "${ref}" may have moved to another commit`);
+  return { inputs: joinInputs([{ kinds, paths, unknown }, loaded]), modules };
 }
 
 function inputsOfModule(module: string, files: readonly string[] | undefined): Partial<Inputs> {

@@ -4,6 +4,7 @@ import type { Finding } from "../check/checkers/checker.ts";
 import { unlessMalformed } from "../check/checkers/malformed.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { isFinalRequest, isSentAfterHeal } from "../check/final-requests.ts";
+import { classOf } from "../observations/allow.ts";
 import { type Observation, withAdvice } from "../observations/observation.ts";
 import { firstEffects } from "../worlds/outages.ts";
 import type { Recorded } from "./kind.ts";
@@ -37,6 +38,8 @@ export function judgeRun(
   const observations = observationsOf(recorded, findings, checked);
   const decision = decideWithObservations(checked, { scenario: prepared.scenario, observations, endUs: recording.endUs, known });
   const finding = unlessUnstartable(decision.finding, reruns);
+  if (finding.verdict === "unknown" && decision.decisive !== undefined)
+    observations.push(...doubtedResults(prepared, checked, observations));
   const run: Run = {
     seed,
     digest: recording.digest,
@@ -45,6 +48,7 @@ export function judgeRun(
     ...additionsOf(prepared, plan),
     ...activityOf(recorded, finding),
     ...notesOf(recorded, findings),
+    ...(recording.restarts?.some(({ atUs }) => atUs > (recording.readyAtUs ?? 0)) && { hasRestart: true }),
     ...(observations.length > 0 && { observations: reported(observations, { ...decision, finding }) }),
     figures: measure(recorded, findings),
   };
@@ -115,6 +119,17 @@ function observationsOf(recorded: Recorded<Prepared>, findings: readonly Finding
     ...[recording, ...findings].flatMap((source) => source.observations ?? []),
     ...prepared.kind.observe(recorded, checked),
   ];
+}
+
+/** What else has gone wrong in a run that something lacking has made inconclusive. A baseline accepts each of these separately. */
+function doubtedResults({ scenario }: Prepared, checked: Finding, observations: readonly Observation[]): Observation[] {
+  const failures = observations.filter((one) => classOf(one, scenario.allow) === "failure").map(({ code }) => code);
+  const ofChecks = checked.verdict === "valid" ? [] : [checked.verdict === "invalid" ? checked.violation.check : "all checks"];
+  return [...new Set([...ofChecks, ...failures])].map((place) => ({
+    code: "result-in-doubt",
+    place,
+    text: `a run that has used something that the simulation lacks has not passed ${place}`,
+  }));
 }
 
 function reported(observations: readonly Observation[], { finding, decisive }: Decision): Observation[] {

@@ -181,10 +181,12 @@ describe("faults: [tolerated]", () => {
     ]);
   });
 
-  it("warns of a change without an outcome, unless its server is lost", () => {
+  it("does not pass with a change without an outcome, unless its server is lost", () => {
     const changes = { ...using(NeverResponds), survivesWithout: () => ({ server: 1 }) };
     const notesOf = (items: string) => campaign(textOf(`{ add-server: n4, at: 1s }${items}`), 2, changes).notes;
-    expect(notesOf("")?.[0]).toMatch(/^warning: 2 membership changes still had no outcome .* `--seed 1`/);
+    const { verdict, reason } = campaign(textOf("{ add-server: n4, at: 1s }"), 2, changes);
+    expect(verdict).toBe("inconclusive");
+    expect(`${reason}${notesOf("")}`).toMatch(/2 membership changes, which still had no outcome .* `--seed 1`/);
     expect(notesOf(", { gone: n4, at: 2s }")).toEqual([expect.stringContaining("2 without a known outcome")]);
   });
 

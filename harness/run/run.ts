@@ -90,6 +90,8 @@ export interface RunActivity {
 export interface RunObservations {
   /** What checkers want the user to know, such as what was left untested; absent when there is nothing. */
   readonly notes?: readonly string[];
+  /** Set if a process was started again after the system was ready, for whatever reason. */
+  readonly hasRestart?: true;
   /** What the run has observed; absent if there are none. */
   readonly observations?: readonly Observation[];
   /** With the workload `api`: what its search tested. */

@@ -12,8 +12,8 @@ export interface InputPath {
   /** For a folder: its subfolders do not count. */
   readonly isShallow?: true;
   /**
-   * It is often kept out of version control, as an env file or an archive of images is.
-   * Any other input that git does not track may have been generated from unknown sources.
+   * For a folder: files that git ignores in it do not make its sources unknown, as with a lockfile or a downloaded chart.
+   * Any other input that git does not track may have changed unseen.
    */
   readonly mayBeUntracked?: true;
   /** The runs use an image that is built or unpacked from it, and images have digests. */

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { runInProcess } from "../campaign/in-process.ts";
+import { whyUnchecked } from "../campaign/rules/checks.ts";
 import { suggest } from "../campaign/studies/suggest/suggest.ts";
-import { uncheckedWarning } from "../campaign/verdict.ts";
 import { invariantName } from "../check/invariants/shapes.ts";
 import { faults } from "../faults/index.ts";
 import type { Protocol } from "../protocol.ts";
@@ -239,9 +239,9 @@ it.each([
 });
 
 it("warns before the first run only if nothing is checked", () => {
-  expect(uncheckedWarning(load(slots(100), "").prepared)).toContain("there is no invariant to check");
-  expect(uncheckedWarning(load(slots(100), "invariants: [{ one-at-a-time: holds }]").prepared)).toBeUndefined();
-  expect(uncheckedWarning(load(slots(100), "expect: { violation: liveness }").prepared)).toBeUndefined();
+  expect(whyUnchecked(load(slots(100), "").prepared)).toContain("there is no invariant to check");
+  expect(whyUnchecked(load(slots(100), "invariants: [{ one-at-a-time: holds }]").prepared)).toBeUndefined();
+  expect(whyUnchecked(load(slots(100), "expect: { violation: liveness }").prepared)).toBeUndefined();
 });
 
 it("passes with a mutant that it misses, and says so unless the scenario expects that", () => {

@@ -158,9 +158,13 @@ export function hasFigures(campaign: Campaign): boolean {
   );
 }
 
-/** Whether no run has a verdict. Such a campaign has tested nothing, so no baseline accepts it. */
-export function isUnjudged({ runs, unknown, scenario }: Campaign): boolean {
-  return runs > 0 && unknown === runs && scenario.testCommand === undefined;
+/**
+ * Whether no run has a verdict. Such a campaign has tested nothing, so no baseline accepts it. A run that is inconclusive only because it has
+ * used something that the simulation lacks was checked, and its shortfalls list what it has not passed.
+ */
+export function isUnjudged({ runs, unknown, scenario, observations = [] }: Campaign): boolean {
+  const wasChecked = observations.some((one) => one.class === "lacking" && one.hasDecided === true);
+  return runs > 0 && unknown === runs && scenario.testCommand === undefined && !wasChecked;
 }
 
 /** Whether the campaign has run exactly the seeds of the baseline. */

@@ -129,6 +129,8 @@ function remarksOf(campaign: Campaign, rulings: readonly Ruling[], entries: read
   const remarks = known.flatMap(({ sentence }) => sentence ?? []);
   if (isUnjudged(campaign))
     remarks.push(`no run was judged, so ${file} cannot accept it; remove the cause that its first run names`);
+  if (statusOf(campaign, rulings) === "known" && (campaign.verdict === "inconclusive" || campaign.verdict === "unknown"))
+    remarks.push(`${file} accepts that this result is inconclusive, so a bug in what its runs have not tested will pass`);
   if (known.length > 0 && figuresEntryOf(campaign, entries) === undefined && needsFigures(campaign))
     remarks.push(
       `${file} has no figures of its limits, disruptions and undecided runs, so worse ones would pass; add them with --update-baseline`,

@@ -120,7 +120,7 @@ describe("a regression of an earlier version", () => {
     expect(campaigns.map(({ verdict }) => verdict)).toEqual(["as expected", "as expected"]);
     expect(campaigns.flatMap(({ notes = [] }) => notes.filter((note) => note.includes("earlier version")))).toEqual([
       expect.stringContaining("480 variations"),
-      expect.stringMatching(/^warning: saved by an earlier version.* running s\.yaml with --save$/),
+      expect.stringMatching(/^outdated: saved by an earlier version.* running s\.yaml with --save$/),
     ]);
   });
 });

@@ -2,7 +2,7 @@
 
 import { mixedGoal } from "../../sim/model/rollout.ts";
 import { countOf } from "../../text/count.ts";
-import { notTested, warning } from "../../text/notes.ts";
+import { notTested } from "../../text/notes.ts";
 import { formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { possibleMixtures, versionedServers } from "../../worlds/upgrades/mixtures.ts";
@@ -32,7 +32,7 @@ export function upgradeNotes(scenario: Scenario, { goals, runs, counts, figures,
       ? [notTested(`the upgrade in ${untested} of ${runs} runs, because no operation succeeded while the versions were mixed`)]
       : []),
     ...(counts.valid === runs && scenario.explicit === undefined ? missedMixtures(scenario, mixtures) : []),
-    ...(blocked > 0 ? [warning(`a migration blocked a statement for up to ${formatUs(blocked)}`)] : []),
+    ...(blocked > 0 ? [`a migration blocked a statement for up to ${formatUs(blocked)}`] : []),
   ];
 }
 

@@ -3,6 +3,7 @@
 import { unprovenSentence } from "../../alerts/monitoring/scores.ts";
 import { type Disruption, isDisruptionName, samplesOf } from "../../check/servers/disruptions.ts";
 import { exitStatus as exitStatusChecker } from "../../check/servers/exit-status.ts";
+import type { Observation } from "../../observations/observation.ts";
 import { describeNeeds } from "../../planner/servers/profiles/index.ts";
 import { standardDisruptions } from "../../planner/servers/reactive/disruptions/list.ts";
 import { appliesTo, disruptionFigures } from "../../run/metrics/figures.ts";
@@ -41,10 +42,7 @@ export const silentChecks: Rule = (prepared, totals) => {
   return reason === undefined ? undefined : { code: "nothing-checked", reason };
 };
 
-/**
- * A limit on the standard disruptions lacks the value of a row. Scenarios with other limits without a value have always passed, so those only
- * get a note.
- */
+/** A limit on the standard disruptions lacks the value of a row. */
 export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
   for (const limit of scenario.limits.filter(isOfDisruptions)) {
     const table = totals.metrics.search?.disruptions ?? [];
@@ -113,8 +111,14 @@ function whyUnmeasured({ metrics }: CampaignTotals): string {
 const noChecks = (workload: string): string =>
   `there is no invariant to check, and the workload ${workload} has no model to judge histories by`;
 
-/** A warning that nothing judges the responses. The scenario of a protocol will end as `nothing-checked`, while that of an app can pass. */
-export function uncheckedWarning({ scenario, protocol, world, invariants, checkers, workload }: Prepared): string | undefined {
+/** Where nothing at all was checked, `silentChecks` says so. */
+export function uncheckedResponses(prepared: Prepared, totals: CampaignTotals): Observation[] {
+  const why = uncheckedOf(prepared, totals) === undefined ? whyUnchecked(prepared) : undefined;
+  return why === undefined ? [] : [{ code: "responses-not-checked", text: `the responses, because ${why}` }];
+}
+
+/** Says that nothing judges the responses, if that is so. It is known before the first run. */
+export function whyUnchecked({ scenario, protocol, world, invariants, checkers, workload }: Prepared): string | undefined {
   // The pass of a service says instead that lost writes were not tested.
   if (scenario.services !== undefined) return undefined;
   const isSearch = scenario.expect.kind === "valid" && scenario.explicit === undefined && scenario.regression !== true;

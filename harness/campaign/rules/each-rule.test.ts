@@ -130,6 +130,9 @@ const examples: Readonly<Record<string, readonly [Example, ...Example[]]>> = {
   silentChecks: [
     { scenario: { check: ["x"] }, runs: [{ silent: [{ check: "x", waitsFor: ["vote"] }] }], reason: '"x" observed nothing' },
   ],
+  lackingInRuns: [
+    { runs: [{ ...unknown, observations: [{ code: "module-hooks", text: "hooks" }] }], verdict: "unknown", reason: "too long" },
+  ],
   unmeasuredLimits: [
     { keys: `${tolerated}\nlimits: { writes-resume: 1s }`, runs: [paused], reason: "writes-resume has no value" },
   ],

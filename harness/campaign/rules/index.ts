@@ -6,7 +6,7 @@ import type { Campaign } from "../campaign.ts";
 import type { CampaignTotals } from "../totals.ts";
 import { missedGoals, silentChecks, unmeasuredLimits, unprovenAlerts, untestedTable } from "./checks.ts";
 import { excludedCrashes, ineffectiveFault, ineffectiveTolerated, missingProfile, refusedChanges } from "./faults.ts";
-import { observedOutsideRuns, untestedDemands } from "./observed.ts";
+import { lackingInRuns, observedOutsideRuns, untestedDemands } from "./observed.ts";
 import { missingWorkload, tooFewExercised, tooFewResponses, tooFewSuccesses, untestedUpgrade } from "./operations.ts";
 import {
   brokenSetUp,
@@ -49,6 +49,7 @@ const checks = inSearches(silentChecks);
 /** Why runs without a violation prove too little. */
 const shortfalls: readonly Omit<Entry, "verdict">[] = [
   { rule: observedOutsideRuns },
+  { rule: lackingInRuns },
   { rule: missingWorkload, explains: [tooFewResponses, unprovenAlerts, upgrade, checks, unmeasuredLimits] },
   { rule: tooFewResponses, asNote: warning, explains: [successes] },
   { rule: tooFewExercised, asNote: warning },
@@ -68,7 +69,7 @@ const shortfalls: readonly Omit<Entry, "verdict">[] = [
   { rule: inSearches(refusedChanges) },
   { rule: inSearches(ineffectiveFault), asNote: notTested },
   { rule: unmeasuredLimits, asNote: notTested },
-  { rule: untestedDemands, asNote: notTested },
+  { rule: untestedDemands, asNote: (reason) => reason },
 ];
 
 /** Runs that failed, had no verdict or were never made would have added to the evidence, so its gaps mean nothing. */

@@ -1,7 +1,8 @@
-/** The rules on observations that prevent a pass, and have not decided the verdict of any run. */
+/** The rules on observations that prevent the pass of a campaign. */
 
 import { withExample } from "../../observations/observation.ts";
 import { countOf } from "../../text/count.ts";
+import { notTested } from "../../text/notes.ts";
 import { type CampaignObservation, observationsOf } from "../observations.ts";
 import type { Objection, Rule } from "./rule.ts";
 
@@ -25,5 +26,13 @@ export const observedOutsideRuns: Rule = (prepared, totals, ending) => {
 
 export const untestedDemands: Rule = (prepared, totals, ending) => {
   const untested = observationsOf(prepared, totals, ending).filter((one) => one.class === "untested");
-  return objectionTo(untested, "nothing-checked");
+  return objectionTo(untested, "nothing-checked", notTested(""));
+};
+
+/** Such runs are not judged, which decides the verdict. This rule only names all that they lack, so that a baseline notices anything further. */
+export const lackingInRuns: Rule = (prepared, totals, ending) => {
+  const lacking = observationsOf(prepared, totals, ending).filter(
+    (one) => one.runs > 0 && (one.class === "lacking" || one.code === "result-in-doubt"),
+  );
+  return totals.counts.unknown === 0 ? undefined : objectionTo(lacking, "cannot-host");
 };

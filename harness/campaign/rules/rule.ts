@@ -10,6 +10,8 @@ export interface Ending {
   readonly interrupted: boolean;
   /** How many runs were to be made; undefined where only a time ends the campaign. */
   readonly asked?: number | undefined;
+  /** The first seed. Default: 1. */
+  readonly baseSeed?: number;
 }
 
 export interface Objection {

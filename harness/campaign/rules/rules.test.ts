@@ -88,12 +88,6 @@ it("runs in which a check saw nothing do not count towards the confidence", () =
   expect(campaignOf(scenarioWith(""), runs).thoroughness?.oneIn).toBe(2);
 });
 
-it("a limit without a value passes, and is listed as not tested", () => {
-  const { verdict, notes } = campaignOf(scenarioWith("limits: { failover.p95: 1s, latency: 1s }"), [runWith()]);
-  expect(verdict).toBe("as expected");
-  expect(notes).toContain("not tested: limits that had no value in any run: failover.p95");
-});
-
 describe("the limits on standard disruptions", () => {
   const tolerated = "faults: [tolerated]\n";
   const judge = (limits: string, ...runs: (readonly Disruption[])[]) =>

@@ -1,25 +1,19 @@
-/** What a pass leaves open about the loss of a server. */
+/** What a campaign leaves open about the loss of a server. Each text continues "not tested: ". */
 
 import type { SearchFigures } from "../../run/servers/metrics/search.ts";
-import { warning } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 
-/** The warning that the connection string has kept `failover` from being tested, if it has. */
-export function connectWarnings(search: SearchFigures | undefined): string[] {
-  const unnamed = search?.disruptions?.find((row) => row.unnamed !== undefined)?.unnamed;
-  if (unnamed === undefined) return [];
-  const advice = `Add ${unnamed.join(",")} to its hosts, or name the Sentinels, the proxy or the Service that your app uses`;
-  return [warning(`\`failover\` was not tested, because clients cannot follow a takeover with this \`connect\`. ${advice}`)];
-}
+const lostLeader = "`failover`, a leader that stays down";
 
-/** Each text continues "not tested: ". */
+/** The gaps that do not prevent a pass. */
 export function untestedLoss(scenario: Scenario, search: SearchFigures): string[] {
   const { faults, servers, toleratesFailover } = scenario;
-  if (scenario.services !== undefined) {
-    const reason = "each disrupted server of a service returns; list the fault `gone` for one that may stay down";
-    return toleratesFailover === true && (search.losses ?? 0) === 0 ? [`\`supports: [failover]\`, because ${reason}`] : [];
+  if (scenario.services !== undefined) return [];
+  if (toleratesFailover === true) {
+    const isUnsure = (search.lostLeaders ?? 0) === 0 && mayHaveLostLeader(search);
+    const unsure = `${lostLeader} (a server stayed down, but it is not known to have led)`;
+    return [...(isUnsure ? [unsure] : []), ...indispensable(search)];
   }
-  if (toleratesFailover === true) return [...untestedClaim(scenario, search), ...indispensable(search)];
   if (servers.length < 2 || (search.losses ?? 0) > 0 || !faults.some(({ isOptional }) => isOptional === true)) return [];
   // Traffic alone also suggests a failover where clients merely use another server.
   const hasFailedOver = search.statuses !== undefined && (search.failovers ?? 0) > 0;
@@ -28,20 +22,32 @@ export function untestedLoss(scenario: Scenario, search: SearchFigures): string[
   ];
 }
 
-/** The claim is tested only by the loss of a server that leads. */
-function untestedClaim(
-  { servers, workload }: Scenario,
-  { lostLeaders = 0, losses = 0, disruptions = [] }: SearchFigures,
-): string[] {
-  if (lostLeaders > 0) return [];
+/** Where no server says that it is the primary, there may be no leader at all, so the loss of any server has to do. */
+function mayHaveLostLeader({ losses = 0, statuses }: SearchFigures): boolean {
+  return losses > 0 && !Object.values(statuses?.byServer ?? {}).some(({ role }) => role === "primary");
+}
+
+/** Says why `supports: [failover]` was not tested, if that is so. It is tested by the loss of a server that leads. */
+export function untestedFailover({ servers, services, workload }: Scenario, search: SearchFigures): string | undefined {
+  const { lostLeaders = 0, losses = 0, disruptions = [] } = search;
+  if (services !== undefined) {
+    const reason = "each disrupted server of a service returns; list the fault `gone` for one that may stay down";
+    return losses > 0 ? undefined : `\`supports: [failover]\`, because ${reason}`;
+  }
+  if (lostLeaders > 0 || mayHaveLostLeader(search)) return undefined;
+  const unnamed = disruptions.find((row) => row.unnamed !== undefined)?.unnamed;
+  if (unnamed !== undefined) {
+    const advice = `Add ${unnamed.join(",")} to its hosts, or name the Sentinels, the proxy or the Service that your app uses`;
+    return `\`failover\`, because clients cannot follow a takeover with this \`connect\`. ${advice}`;
+  }
   const { resumption } = disruptions.find(({ name }) => name === "stays-down") ?? {};
   let reason =
-    "that needs a few runs under `faults: [tolerated]`, a leader with replicas, and clients that can use another server";
+    "that needs more runs under `faults: [tolerated]`, a leader with replicas, and clients that can use another server";
   if (servers.length < 2) reason = "there is no other server";
   else if (resumption?.kind === "untested") reason = resumption.reason;
-  else if (losses > 0) reason = "a server stayed down, but it is not known to have led";
+  else if (losses > 0) reason = "a server stayed down, but it is not known to have led; more runs may be needed";
   else if (workload.name === "commands") reason = "with test commands, list the fault `gone` for a server that may be lost";
-  return [`\`failover\`, a leader that stays down (${reason})`];
+  return `${lostLeader} (${reason})`;
 }
 
 function indispensable({ indispensable: reasons = {} }: SearchFigures): string[] {

@@ -65,8 +65,9 @@ it("needs a count of losses in every row for `lost-writes`", () => {
 });
 
 it("says what to write if `connect` prevents the test of a failover", () => {
-  const { notes } = judge("", runOf(untested({ name: "stays-down", unnamed: ["b", "c"] })));
-  expect(notes).toContainEqual(expect.stringMatching(/^warning: `failover` was not tested.* Add b,c to its hosts/));
+  const scenario = scenarioWith("supports: [failover]\nfaults: [tolerated]");
+  const { reason } = campaignOf(scenario, [runOf(untested({ name: "stays-down", unnamed: ["b", "c"] }))]);
+  expect(reason).toMatch(/^not tested: `failover`, because .* Add b,c to its hosts/);
 });
 
 describe("skipped rows", () => {

@@ -1,6 +1,5 @@
 /** What the passing runs of Linux servers did not test, from what happened in them. */
 
-import { isHostFailure, rebootRow } from "../../check/servers/disruptions.ts";
 import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
@@ -19,7 +18,7 @@ export function untestedNotes(
   { effects, metrics, valid, operations: sent }: Pick<Campaign, "effects" | "metrics" | "valid" | "operations">,
 ): string[] {
   if (valid === 0) return [];
-  // Of other systems, only a claim that was never tried is noted.
+  // Of other systems, only what a claim leaves open is noted.
   if (metrics.facts === undefined)
     return scenario.toleratesFailover && metrics.search ? untestedLoss(scenario, metrics.search).map(notTested) : [];
   const evidence = faultEvidenceOf(scenario, effects);
@@ -40,8 +39,7 @@ export function untestedNotes(
     ...(metrics.search === undefined
       ? []
       : [...untestedLoss(scenario, metrics.search), ...untestedStart(scenario, metrics.search)]),
-    ...untestedHostFailure(scenario, metrics.search),
-    ...untestedReboot(scenario, metrics.search),
+    ...undeclaredHostFailure(scenario),
   ].map(notTested);
 }
 
@@ -96,23 +94,9 @@ function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): st
   return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
 }
 
-function untestedHostFailure(
-  { services, toleratesHostFailure, explicit }: Scenario,
-  search: SearchFigures | undefined,
-): string[] {
-  if (services === undefined || explicit !== undefined) return [];
-  if (toleratesHostFailure !== true) return ["lost hosts and interrupted starts (`supports: [host-failure]`)"];
-  const rows = search?.disruptions?.filter(({ name }) => isHostFailure(name)) ?? [];
-  if (rows.some(({ resumption }) => resumption.kind !== "untested")) return [];
-  return [
-    `\`supports: [host-failure]\`, because ${rows.length > 0 ? "no run had one of its rows" : "it needs the table of `faults: [tolerated]`"}`,
-  ];
-}
-
-function untestedReboot({ toleratesReboot }: Scenario, search: SearchFigures | undefined): string[] {
-  const row = search?.disruptions?.find(({ name }) => name === rebootRow.name);
-  if (toleratesReboot !== true || (row !== undefined && row.resumption.kind !== "untested")) return [];
-  return [`\`supports: [reboot]\`, because ${row ? "no run had its row" : "it needs the table of `faults: [tolerated]`"}`];
+function undeclaredHostFailure({ services, toleratesHostFailure, explicit }: Scenario): string[] {
+  if (services === undefined || explicit !== undefined || toleratesHostFailure === true) return [];
+  return ["lost hosts and interrupted starts (`supports: [host-failure]`)"];
 }
 
 function untestedStart({ faults, start, services }: Scenario, { firstStarts = 1 }: SearchFigures): string[] {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { baselineText } from "../../campaign/baseline/index.ts";
 import { command, environment } from "../../dev/testing/command.ts";
-import { kinds } from "./testing/kinds.ts";
+import { kinds, unknownImages } from "./testing/kinds.ts";
 import { Project, type Result, scenarioFile } from "./testing/project.ts";
 
 const root = join(command, "../../..");
@@ -169,23 +169,25 @@ for (const [name, kind] of Object.entries(kinds)) {
         project.reset();
         return text;
       }
-      const selected = "running 1 of 1 scenario";
+      // A reason is printed only if no change was seen.
+      const selected =
+        kind.unknownSources === unknownImages ? /^(?!.*runs because).*running 1 of 1 scenario/s : "running 1 of 1 scenario";
       project.write("NOTES.md", "");
       expect.soft(await selection()).toContain(kind.unknownSources ?? "no scenario is affected");
       for (const file of [scenarioFile, "package-lock.json", kind.edited[0], ...Object.keys(kind.files)]) {
         appendFileSync(join(project.folder, file), "\n");
-        expect.soft(await selection(), `${file} edited`).toContain(selected);
+        expect.soft(await selection(), `${file} edited`).toMatch(selected);
       }
       for (const [file, text] of Object.entries(kind.added ?? {})) {
         project.write(file, text);
-        expect.soft(await selection(), `${file} added`).toContain(selected);
+        expect.soft(await selection(), `${file} added`).toMatch(selected);
       }
       for (const file of kind.deleted ?? []) {
         rmSync(join(project.folder, file));
-        expect.soft(await selection(), `${file} deleted`).toContain(selected);
+        expect.soft(await selection(), `${file} deleted`).toMatch(selected);
       }
       project.write("known.json", baselineText([]));
-      expect.soft(await selection(" --baseline known.json"), "the baseline").toContain(selected);
+      expect.soft(await selection(" --baseline known.json"), "the baseline").toMatch(selected);
     });
 
     it("--last-failed: only the scenario that failed runs", async () => {

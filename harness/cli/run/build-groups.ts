@@ -1,7 +1,7 @@
 /** Divides a suite into build groups, so that an app is built only when its scenarios are about to run. */
 
 import type { SkippedScenario } from "../../campaign/campaign.ts";
-import { uncheckedWarning } from "../../campaign/verdict.ts";
+import { whyUnchecked } from "../../campaign/rules/checks.ts";
 import { type InputsByFile, inputsOf } from "../../project/inputs.ts";
 import { joinCatalogues } from "../../project/join-catalogues.ts";
 import { catalogueFor, readScenarios } from "../../project/load.ts";
@@ -10,7 +10,6 @@ import { checkRealProcesses } from "../../project/start-check.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Catalogue, StrategyName } from "../../scenario/index.ts";
 import { joinInputs } from "../../scenario/inputs.ts";
-import { warning } from "../../text/notes.ts";
 import { NoSandboxError } from "../../worlds/consent.ts";
 import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { registry } from "../command.ts";
@@ -200,9 +199,9 @@ export class BuildGroups {
     for (const line of skipLines(skipped, this.firstSkips)) this.note(line);
     for (const scenario of suggest === true ? [] : scenarios) {
       const prepared = prepare(scenario, catalogue);
-      // The runs of such a protocol cannot pass. Other systems get the warning with their result.
-      const unchecked = prepared.world.runs === "protocol" ? uncheckedWarning(prepared) : undefined;
-      if (unchecked !== undefined) this.note(warning(`${fullName(scenario)}: ${unchecked}`));
+      // The runs of such a protocol cannot pass. Of other systems, only the result says so.
+      const unchecked = prepared.world.runs === "protocol" ? whyUnchecked(prepared) : undefined;
+      if (unchecked !== undefined) this.note(`${fullName(scenario)} cannot pass, because ${unchecked}`);
     }
     return { catalogue, scenarios, inputs, skipped };
   }

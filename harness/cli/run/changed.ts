@@ -1,10 +1,9 @@
 /** --changed: a scenario is left out only if git shows that none of its inputs has changed. */
 
 import { existsSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
-import { isEnvFile } from "../../hosts/common/env-files.ts";
+import { join, relative, resolve, sep } from "node:path";
 import { isWithin, realPathOf } from "../../hosts/common/paths.ts";
-import { covers, inputsOf, shownPath } from "../../project/inputs.ts";
+import { covers, inputsOf, isFile, shownPath } from "../../project/inputs.ts";
 import { type InputPath, type Inputs, joinInputs, type SystemKind } from "../../scenario/inputs.ts";
 import type { OwnFiles } from "../../scenario/user-files.ts";
 import { changedFiles, readWorkTree, type WorkTree } from "./git.ts";
@@ -15,26 +14,26 @@ export interface LoadedFiles {
   readonly own: OwnFiles | undefined;
 }
 
-/** What each kind depends on that no file of the repository records. */
+/** The tools that each kind depends on, and that no file of the repository records. */
 const beyondFiles: Readonly<Record<SystemKind, readonly string[]>> = {
   protocol: [],
   "node-app": [],
   maelstrom: [],
   go: ["the installed Go"],
   executable: ["installed programs"],
-  compose: ["container images", "environment variables"],
-  manifests: ["container images"],
-  chart: ["container images", "the installed Helm"],
+  compose: [],
+  manifests: [],
+  chart: ["the installed Helm"],
 };
 
 /** Why git cannot tell whether this input has changed. Undefined if it can. */
 function whyUntracked(input: InputPath, { root, ignored }: WorkTree): string | undefined {
   const real = realPathOf(input.path);
-  if (input.mayBeUntracked || real === undefined || isEnvFile(real)) return undefined;
+  if (real === undefined || (input.mayBeUntracked && !isFile(real))) return undefined;
   // A lockfile stands for an installed package.
   if (real.includes(`${sep}node_modules${sep}`)) return undefined;
   if (!`${real}${sep}`.startsWith(`${root}${sep}`)) return `${shownPath(real)} is outside the repository`;
-  const found = ignored.find((path) => !isEnvFile(path) && covers({ ...input, path: real }, path));
+  const found = ignored.find((path) => covers({ ...input, path: real }, path));
   return found && `git ignores ${shownPath(found)}, whose sources are unknown`;
 }
 
@@ -49,27 +48,15 @@ function throughLinks(changed: readonly string[], { links }: WorkTree): string[]
   return [...direct, ...linked];
 }
 
-/** The Dockerfiles whose folders have changes, except those whose image a compose file names. */
-function changedBuilds({ dockerfiles }: WorkTree, changed: readonly string[], all: Inputs): string[] {
-  return dockerfiles
-    .filter((file) => !all.paths.some(({ path, isOfImage }) => isOfImage && path === file))
-    .filter((file) => changed.some((path) => covers({ path: dirname(file) }, path)));
-}
-
-function whyUnknown({ unknown, paths, images }: Inputs, tree: WorkTree, builds: readonly string[]): string | undefined {
-  const expected = new Set(paths.flatMap(({ path, mayBeUntracked }) => (mayBeUntracked ? path : [])));
-  const ignored = tree.ignored.filter((path) => !expected.has(path));
-  const untracked = paths.flatMap((input) => whyUntracked(input, { ...tree, ignored }) ?? []);
-  const rebuilt = builds.flatMap((file) =>
-    images.map((image) => `the image ${image} may be built from ${shownPath(file)}, whose folder has changed`),
-  );
-  return [...unknown, ...untracked, ...rebuilt][0];
+function whyUnknown({ unknown, paths, images }: Inputs, tree: WorkTree): string | undefined {
+  const untracked = paths.flatMap((input) => whyUntracked(input, tree) ?? []);
+  const pulled = images.map((image) => `the image ${image} has no digest, so it may have been pulled or built again`);
+  return [...unknown, ...untracked, ...pulled][0];
 }
 
 /** Says what might have affected the scenarios that are left out. */
-function describeUnseen({ kinds, paths }: Inputs, { ignored }: WorkTree): string[] {
-  const files = paths.filter(({ path }) => ignored.includes(path)).map(({ path }) => shownPath(path));
-  const unseen = new Set([...kinds.flatMap((kind) => beyondFiles[kind]), ...files]);
+function describeUnseen({ kinds }: Inputs): string[] {
+  const unseen = new Set(kinds.flatMap((kind) => beyondFiles[kind]));
   return unseen.size === 0 ? [] : [`--changed does not see changes of: ${[...unseen].join(", ")}`];
 }
 
@@ -92,17 +79,16 @@ export async function affectedFiles(
   if (isSeedquake) shared.push({ path: join(here, "harness"), pattern: "^(?!.*(?:\\.test\\.ts$|testing/))" });
   if (baseline !== undefined) shared.push({ path: realPathOf(baseline) ?? resolve(baseline) });
   const byFile = await inputsOf(files, own, isSeedquake ? "protocols" : undefined);
-  const builds = changedBuilds(tree, changed, joinInputs([...byFile.values()]));
   const affected: string[] = [];
   const notes: string[] = [];
   const leftOut: Inputs[] = [];
   for (const file of candidates) {
     const inputs = joinInputs([byFile.get(file)!, { paths: shared }]);
     const hasChanged = inputs.paths.some((input) => changed.some((path) => covers(input, path)));
-    const reason = hasChanged ? undefined : whyUnknown(inputs, tree, builds);
+    const reason = hasChanged ? undefined : whyUnknown(inputs, tree);
     if (reason !== undefined) notes.push(`--changed: ${file} runs because ${reason}`);
     if (hasChanged || reason !== undefined) affected.push(file);
     else leftOut.push(inputs);
   }
-  return { affected, notes: [...notes, ...describeUnseen(joinInputs(leftOut), tree)] };
+  return { affected, notes: [...notes, ...describeUnseen(joinInputs(leftOut))] };
 }

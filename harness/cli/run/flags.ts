@@ -13,6 +13,7 @@ import {
   failOnSkipOption,
   futuresOption,
   logLevelOption,
+  noFailOnSkipOption,
   outOption,
   seedOrNext,
   shrinkOption,
@@ -120,6 +121,7 @@ function addOtherFlags(command: Command): void {
     .option("--baseline <file>", "a file with known failures, which do not fail the run, e.g. scenarios/baseline.json")
     .option("--update-baseline", "replace the contents of the baseline with the current failures")
     .addOption(failOnSkipOption())
+    .addOption(noFailOnSkipOption())
     .addOption(new Option("--retries [n]").hideHelp())
     .option("--watch", "watch the files and run the affected scenarios after every change")
     .addOption(logLevelOption("the lowest level that run.log contains"))

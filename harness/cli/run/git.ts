@@ -84,7 +84,6 @@ export interface WorkTree {
   readonly root: string;
   /** What exists and is ignored. A folder ends in a separator. */
   readonly ignored: readonly string[];
-  readonly dockerfiles: readonly string[];
   /** The symbolic links that git tracks. */
   readonly links: readonly string[];
 }
@@ -108,7 +107,6 @@ export function readWorkTree(folder: string): WorkTree {
     root,
     links: entriesBelow(root, "link", why),
     ignored: list("--ignored", "--directory"),
-    dockerfiles: list("--cached", "*Dockerfile*", "*Containerfile*"),
   };
 }
 

@@ -8,7 +8,7 @@ import type { StrategyName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
 import type { Add } from "../command.ts";
 import { addIsolationFlag } from "../consent.ts";
-import { failOnSkipOption, outOption, shrinkOption, workersOption } from "../options.ts";
+import { failOnSkipOption, noFailOnSkipOption, outOption, shrinkOption, workersOption } from "../options.ts";
 import { folderToRead } from "../reports-folder.ts";
 import { out } from "../terminal.ts";
 import { reporterDoc } from "./destinations.ts";
@@ -30,6 +30,7 @@ export const add: Add = (cli, end) => {
     .addOption(new Option("--reporter <name...>", reporterDoc).default(["console"]))
     .option("--baseline <file>", "a file with known failures, which do not fail the run, e.g. scenarios/baseline.json")
     .addOption(failOnSkipOption())
+    .addOption(noFailOnSkipOption())
     .addOption(shrinkOption("which failing seeds are shrunk (default: as in the shards, or first if they shrank none)"))
     .addOption(outOption())
     .addOption(workersOption())
@@ -65,7 +66,7 @@ async function merge(folders: string[], flags: MergeFlags): Promise<number> {
     // Shards that make nothing small leave it to this one.
     shrink: flags.shrink ?? (asked.shrink === "all" ? "all" : "first"),
     checkDeterminism: asked.twice,
-    failOnSkip: flags.failOnSkip === true,
+    failOnSkip: flags.failOnSkip !== false,
     merged,
     ...(asked.case === undefined ? {} : { case: asked.case }),
     ...(asked.grep === undefined ? {} : { grep: asked.grep }),

@@ -149,7 +149,10 @@ function finalStatus({ campaigns, skipped = [] }: Suite, counted: readonly Campa
     return exit.undecided;
   }
   const required = skipped.find(({ isError }) => isError);
-  if (required !== undefined) complain(`${visible(fullName(required.scenario))} was skipped, and had to run`);
+  if (required !== undefined)
+    complain(
+      `${visible(fullName(required.scenario))} was skipped, and had to run${required.isOptional === true ? "; --no-fail-on-skip accepts that" : ""}`,
+    );
   const isIncomplete = lost.length > 0 || required !== undefined;
   const result = exitStatus(counted);
   return result === exit.asExpected && isIncomplete ? exit.undecided : result;

@@ -9,7 +9,7 @@ import { covers, type InputsByFile, inputsOf } from "../../project/inputs.ts";
 import { bundleUserModules } from "../../project/user-modules.ts";
 import { summaryReporter } from "../../report/reporters/summary.ts";
 import { scenario, setting, suite } from "../../report/testing/sample.ts";
-import { joinInputs } from "../../scenario/inputs.ts";
+import { type Inputs, joinInputs } from "../../scenario/inputs.ts";
 import { workloads } from "../../web/workloads.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { changedFiles, headCommit, trackedLinks } from "./git.ts";
@@ -181,6 +181,27 @@ describe("--changed", () => {
     write("scenarios/pa.ts", code);
     commit();
     expect(await names(all, { changed: true })).toEqual(["a", expect.stringContaining(reason), expect.any(String)]);
+  });
+
+  it.each<[string, () => Partial<Inputs>]>([
+    ["the image redis:7 has no digest", () => ({ images: ["redis:7"] })],
+    ["git ignores .env", () => ({ paths: [{ path: join(home, ".env"), mayBeUntracked: true }] })],
+  ])("runs a scenario with an input that git does not record: %s", async (reason, inputsOfApp) => {
+    write(".gitignore", ".env\n");
+    write(".env");
+    commit();
+    const { file } = all[0]!;
+    const inputs = { app: joinInputs([inputsOfApp()]) };
+    const own = { ...(await bundleUserModules([file], workloads))!, names: { [file]: { app: "app" } }, inputs };
+    const { scenarios, notes } = await select([all[0]!], { out: "reports", changed: true }, { files: [file], own });
+    expect([scenarios.length, notes[0]]).toEqual([1, expect.stringContaining(reason)]);
+  });
+
+  it("knows that a branch under `old` may move, and a commit may not", async () => {
+    write("branch.yaml", "app: ./app.js\nold: { git: main }");
+    write("commit.yaml", "app: ./app.js\nold: { git: a1b2c3d }");
+    const inputs = await inputsOf(["branch.yaml", "commit.yaml"], undefined);
+    expect([...inputs.values()].map(({ unknown }) => unknown)).toEqual([[expect.stringContaining("may have moved")], []]);
   });
 
   it("follows an import into a package of the workspace", async () => {

@@ -27,17 +27,18 @@ function onMac(...args: string[]): { status: number | null; said: string } {
   return { status, said: out + err };
 }
 
-it("gives the reason once, names the scenarios, and passes", () => {
-  const { status, said } = onMac("run", "--workers", "1");
+it("gives the reason once, names the scenarios, and passes with --no-fail-on-skip", () => {
+  const { status, said } = onMac("run", "--workers", "1", "--no-fail-on-skip");
   expect(said.match(/simulated only on Linux/g), said).toHaveLength(1);
   expect(said).toContain("skipped, and so not tested: db, store");
   expect(status).toBe(0);
 });
 
-it("is inconclusive with --fail-on-skip, also after shards", () => {
-  expect(onMac("run", "--workers", "1", "--fail-on-skip", "--shard", "1/1", "--out", "part").status).toBe(3);
-  expect(onMac("merge", "part", "--workers", "1").status).toBe(0);
-  expect(onMac("merge", "part", "--workers", "1", "--fail-on-skip").status).toBe(3);
+it("is inconclusive by default, also after shards", () => {
+  const { status, said } = onMac("run", "--workers", "1", "--shard", "1/1", "--out", "part");
+  expect([status, said]).toEqual([3, expect.stringContaining("--no-fail-on-skip accepts that")]);
+  expect(onMac("merge", "part", "--workers", "1").status).toBe(3);
+  expect(onMac("merge", "part", "--workers", "1", "--no-fail-on-skip").status).toBe(0);
 });
 
 it("is named by init", () => {

@@ -26,12 +26,10 @@ export function withoutSkipped(
     if (scenario.live === true && live !== true && !isNamed(scenario.file))
       skipped.push({ scenario, reason: needsLive, isError: false });
     else if (unavailable === undefined) runnable.push(scenario);
-    else
-      skipped.push({
-        scenario,
-        reason: unavailable.reason,
-        isError: unavailable.isError || failOnSkip === true || isNamed(scenario.file),
-      });
+    else {
+      const isOptional = !unavailable.isError && !isNamed(scenario.file);
+      skipped.push({ scenario, reason: unavailable.reason, isError: !isOptional || failOnSkip !== false, isOptional });
+    }
   }
   return { runnable, skipped };
 }

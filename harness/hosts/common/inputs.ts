@@ -51,5 +51,10 @@ export function reportImages(names: readonly string[]): void {
   reportInputs({ images: names.filter((name) => !name.includes("@")) });
 }
 
+/** Reports variables whose values may come from the environment, which git does not record. */
+export function reportVariables(names: readonly string[]): void {
+  reportInputs({ unknown: names.map((name) => `it reads the variable ${name}, which the environment may have changed`) });
+}
+
 /** A workload or an invariant that can read files or the environment depends on more than its own text. */
 export const readsOutside = /["'](?:node:)?(?:fs|fs\/promises|child_process|process)["']|\bprocess\.env\b/;

@@ -46,8 +46,16 @@ describe("what a green suite could have found", () => {
     expect(confidenceLines(suite(searched, of({})), [])[1]).toContain("; 1 of 2 faults had an effect (no effect: quiet); ");
   });
 
-  it("says what was not measured", () => {
-    expect(confidenceLines(suite(of({})), [{ ...measured, protocol: "paxos" }])[1]).toContain(
+  it("leaves out the duplicates of datagrams where none was sent", () => {
+    const effects = { "tolerated-udp-duplicates": { planned: 2, effective: 0, effects: 0 } };
+    const campaign = of({ effects });
+    expect(confidenceLines(suite(campaign), [])[1]).not.toContain("udp");
+    expect(confidenceLines(suite({ ...campaign, metrics: { ...campaign.metrics, usesUdp: true } }), [])[1]).toContain("udp");
+  });
+
+  it("says what was not measured only with --verbose", () => {
+    expect(confidenceLines(suite(of({})), [])[1]).not.toContain("not measured");
+    expect(confidenceLines(suite(of({})), [{ ...measured, protocol: "paxos" }], [], true)[1]).toContain(
       "mutation score not measured (`seedquake mutants raft`)",
     );
     expect(confidence(suite(of({})), [])[0]).not.toHaveProperty("measured");
@@ -59,7 +67,7 @@ describe("what a green suite could have found", () => {
       { scenario: fullName(mine.campaigns[0]!.scenario), caught: 8, of: 23 },
       { scenario: "other", caught: 1, of: 1 },
     ];
-    expect(confidenceLines(mine, [])[1]).toMatch(/; mutation score not measured \(`seedquake mutate`\)$/);
+    expect(confidenceLines(mine, [], [], true)[1]).toMatch(/; mutation score not measured \(`seedquake mutate`\)$/);
     expect(confidenceLines(mine, [], [other, score])[1]).toMatch(/; mine\S* catches 8 of 23 single mutations$/);
     expect(confidence(mine, [], [other, score])[0]!.scored).toEqual([score]);
   });
@@ -82,7 +90,7 @@ describe("what a green suite could have found", () => {
 
   it("is one sentence where there are many protocols", () => {
     const many = Array.from({ length: 7 }, (_, i) => of({}, { protocol: `p${i}` }));
-    const lines = confidenceLines(suite(...many), [{ ...measured, protocol: "p1" }]);
+    const lines = confidenceLines(suite(...many), [{ ...measured, protocol: "p1" }], [], true);
     expect(lines).toHaveLength(1);
     expect(lines[0]).toMatch(
       /^what was tested: 7 protocols, 7000 runs \(7 h .*find 38 of 41 mutants; mutation score not measured for 6 protocols/,

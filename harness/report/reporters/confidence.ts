@@ -100,9 +100,7 @@ export function confidence(
     const own = campaigns.filter(({ scenario }) => scenario.protocol === protocol);
     const correct = own.filter(isCorrect);
     // The exhaustive search does not inject a scenario's faults as planned.
-    const items = correct
-      .filter(({ scenario }) => scenario.strategy !== "exhaustive")
-      .flatMap(({ effects }) => Object.entries(effects));
+    const items = correct.filter(({ scenario }) => scenario.strategy !== "exhaustive").flatMap(applicableEffects);
     const hasServers = correct.some(({ metrics }) => metrics.facts !== undefined);
     const ineffective = items.flatMap(([name, { planned, effective }]) => (effective > 0 || planned === 0 ? [] : [name]));
     const unplanned = items.filter(([, { planned }]) => planned === 0).length;
@@ -140,6 +138,13 @@ export function confidence(
   });
 }
 
+/** `tolerated` duplicates datagrams in case a program sends any. */
+function applicableEffects({ effects, metrics }: Campaign): [string, Campaign["effects"][string]][] {
+  return Object.entries(effects).filter(
+    ([id, { effective }]) => id !== "tolerated-udp-duplicates" || effective > 0 || metrics.usesUdp === true,
+  );
+}
+
 /** The measurement of the suite's best-scoring scenario, or else of the protocol's general one. */
 function detectionOf(all: readonly Detection[], titles: ReadonlySet<string>): Detection | undefined {
   const here = all.filter(({ scenario }) => scenario !== undefined && titles.has(scenario));
@@ -154,13 +159,18 @@ function isCorrect({ scenario }: Campaign): boolean {
 /** Up to this many protocols get a line each. With more, only totals are printed, and summary.json has the details. */
 const maxLines = 6;
 
-/** The "what was tested" summary. Empty unless every campaign is as expected, because failures matter more. */
-export function confidenceLines(suite: Suite, measured: readonly Detection[], scores: readonly Scored[] = []): string[] {
+/** The "what was tested" summary. Empty unless every campaign is as expected, because failures matter more. Only if `isVerbose` does it name the scores that were not measured. */
+export function confidenceLines(
+  suite: Suite,
+  measured: readonly Detection[],
+  scores: readonly Scored[] = [],
+  isVerbose = false,
+): string[] {
   if (suite.interrupted || suite.campaigns.some(({ verdict }) => verdict !== "as expected")) return [];
   const all = confidence(suite, measured, scores);
   if (all.length === 0) return [];
   if (all.length <= maxLines)
-    return ["what was tested:", ...all.map((one) => `  ${one.protocol}: ${line(one)}`), ...ruledOut(suite)];
+    return ["what was tested:", ...all.map((one) => `  ${one.protocol}: ${line(one, isVerbose)}`), ...ruledOut(suite)];
   const lacking = all.filter((one) => one.measured === undefined && one.hasServers !== true).length;
   const sum = (of: (one: Confidence) => number): number => all.reduce((total, one) => total + of(one), 0);
   const known = all.flatMap((one) => one.measured ?? []);
@@ -182,7 +192,9 @@ export function confidenceLines(suite: Suite, measured: readonly Detection[], sc
     )} reached`,
     ...caughtMutants(planted),
     ...(known.length === 0 ? [] : [`the general scenarios find ${found} of ${count(mutants, "mutant")}`]),
-    ...(lacking === 0 ? [] : [`mutation score not measured for ${count(lacking, "protocol")} (\`seedquake mutants\`)`]),
+    ...(lacking === 0 || !isVerbose
+      ? []
+      : [`mutation score not measured for ${count(lacking, "protocol")} (\`seedquake mutants\`)`]),
   ];
   return [`what was tested: ${count(all.length, "protocol")}, ${parts.join("; ")}`];
 }
@@ -227,20 +239,23 @@ function ruledOut({ campaigns }: Suite): string[] {
   return sentences.flatMap((sentence) => (sentence === undefined ? [] : `  ${sentence}`));
 }
 
-function line({
-  protocol,
-  isLive,
-  hasServers,
-  runs,
-  virtualUs,
-  distinct,
-  faults,
-  ineffective = [],
-  goals,
-  planted,
-  measured,
-  scored = [],
-}: Confidence): string {
+function line(
+  {
+    protocol,
+    isLive,
+    hasServers,
+    runs,
+    virtualUs,
+    distinct,
+    faults,
+    ineffective = [],
+    goals,
+    planted,
+    measured,
+    scored = [],
+  }: Confidence,
+  isVerbose: boolean,
+): string {
   const different = `${distinct.exact ? "" : "about "}${distinct.count} different`;
   const parts = [
     `${count(runs, "run")} (${lasting(virtualUs)} of ${isLive ? "real" : "virtual"} time), ${different}`,
@@ -253,7 +268,7 @@ function line({
     ...(goals.all === 0 ? [] : [`${goals.reached} of ${count(goals.all, "goal")} reached`]),
     ...caughtMutants(planted),
     ...scored.map(({ scenario, caught, of }) => `${scenario} catches ${caught} of ${count(of, "single mutation")}`),
-    ...(isLive || hasServers || (measured === undefined && scored.length > 0)
+    ...(isLive || hasServers || (measured === undefined && (scored.length > 0 || !isVerbose))
       ? []
       : [score(protocol, planted.mutants > 0, measured)]),
   ];

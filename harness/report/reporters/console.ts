@@ -376,7 +376,9 @@ function liveLine({ campaigns }: Suite, { out, maxLiveRuns }: Setting): string[]
 export function endLines(suite: Suite, setting: Setting): string[] {
   const { paint, width } = setting;
   const isBrief = suite.campaigns.every((campaign) => isBriefPass(campaign, setting));
-  const could = isBrief ? [] : confidenceLines(suite, setting.measured ?? [], setting.scored).map((line) => paint("dim", line));
+  const could = isBrief
+    ? []
+    : confidenceLines(suite, setting.measured ?? [], setting.scored, setting.verbose).map((line) => paint("dim", line));
   const notes = [
     ...skippedLine(suite),
     ...notRunLine(suite),

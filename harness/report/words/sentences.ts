@@ -111,7 +111,10 @@ export function gateVerdict(campaign: Campaign, { baseline }: Pick<Setting, "bas
 }
 
 function describePartlyGuarded(checks: Iterable<readonly [Campaign, readonly string[]]> = []): string[] {
-  const places = [...checks].map(([{ scenario }, own]) => `${own.join(", ")} in ${fullName(scenario)}`);
+  const places = [...checks].map(
+    ([{ scenario, invalid, runs }, own]) =>
+      `${own.join(", ")} in ${fullName(scenario)} (${invalid} of ${count(runs, "run")} already failed)`,
+  );
   return places.length === 0
     ? []
     : [`only partly guarded, because a second bug can hide behind a known one: ${visible(places.join("; "))}`];

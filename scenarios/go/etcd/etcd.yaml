@@ -28,7 +28,7 @@ cases:
     reach: [applies-snapshot]
     env: { WATCH_STREAMS: separate }
     workload: { watch: { operations: 300, within: 5s } }
-  calm: { faults: [], runs: 2 }
+  calm: { supports: [], faults: [], runs: 2 }
   # A member that is cut off answers serializable reads from its own state.
   serializable-reads:
     env: { READS: serializable }

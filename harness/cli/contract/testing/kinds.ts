@@ -85,6 +85,8 @@ spec:
 
 const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\n`;
 const images = ["../images.tar"];
+/** Git ignores the archive, so --changed cannot rule out a change. All other inputs of these kinds are known. */
+export const unknownImages = "store.yaml runs because";
 
 export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
   protocol: {
@@ -141,6 +143,7 @@ export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
   },
   compose: {
     system: { compose: "../compose.yaml", images, connect: "etcd://store" },
+    unknownSources: unknownImages,
     shardedRuns: 2,
     needsImage: true,
     files: {
@@ -172,6 +175,7 @@ export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
   },
   "http-service": {
     system: { compose: "../compose.yaml", images, connect: "http://ann:made-up-password@web/items?token=made-up-token" },
+    unknownSources: unknownImages,
     plan: { supports: ["persistence"], faults: ["tolerated"], limits: { "requests-resume": "3500ms" } },
     check: "liveness",
     shardedRuns: 2,
@@ -190,6 +194,7 @@ export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
   },
   manifests: {
     system: { kubernetes: "../deploy", images, connect: "etcd://store-0" },
+    unknownSources: unknownImages,
     shardedRuns: 2,
     needsImage: true,
     files: { "deploy/settings.yaml": configMap("settings") },
@@ -199,6 +204,7 @@ export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
   },
   chart: {
     system: { kubernetes: { chart: "../chart", values: ["../production.yaml"] }, images, connect: "etcd://store-0" },
+    unknownSources: unknownImages,
     shardedRuns: 2,
     needsImage: true,
     files: {

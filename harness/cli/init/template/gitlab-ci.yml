@@ -34,7 +34,7 @@ gate:
       paths: [reports/summary.json, reports/ledger.jsonl]
       when: always
   script:
-    - npx seedquake merge part-* --fail-on-skip --reporter console gitlab:gl-code-quality.json gitlab-junit:gl-junit.xml
+    - npx seedquake merge part-* --reporter console gitlab:gl-code-quality.json gitlab-junit:gl-junit.xml
   artifacts:
     when: always
     paths: [reports]

@@ -39,7 +39,7 @@ jobs:
             reports/ledger.jsonl
           key: seedquake-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: seedquake-
-      - run: npx seedquake merge parts/* --fail-on-skip --reporter console github
+      - run: npx seedquake merge parts/* --reporter console github
       - if: always()
         uses: actions/cache/save@v6
         with:

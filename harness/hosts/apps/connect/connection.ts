@@ -5,6 +5,7 @@ import type { PlatformSettings } from "../../../scenario/servers/platform.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { ConnectError, type ConnectionString, findPasswords, parseConnectionString } from "../../clients/connection-string.ts";
 import type { Steps } from "../../clients/target.ts";
+import { reportVariables } from "../../common/inputs.ts";
 import { threadData } from "../../common/thread-data.ts";
 import { namesIn } from "../../images/compose/sources.ts";
 import { pick } from "../../images/compose/values.ts";
@@ -35,6 +36,7 @@ export function connectionOf(
   isFresh = false,
 ): Connection {
   const names = [...namesIn(written), ...namesIn(JSON.stringify(requests ?? {})).filter((name) => name !== "value")];
+  reportVariables(names);
   const key = `seedquake connect ${JSON.stringify([names, settings])}`;
   if (isFresh || !threadData.has(key)) threadData.set(key, readVariables(names, settings));
   const variables = threadData.get(key) as Variables;

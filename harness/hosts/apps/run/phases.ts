@@ -6,7 +6,7 @@ import { firstEffects } from "../../../worlds/outages.ts";
 import type { Experiment } from "../../../worlds/purpose.ts";
 import { asStart } from "../../../worlds/reasons.ts";
 import { isEndStillJudged } from "../../../worlds/settle.ts";
-import { remark } from "../../machine/activity.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import { withHungRequests } from "../../nodejs/diagnostics/no-response.ts";
 import type { RunInput } from "./input.ts";
 import { listens, mark, type RunParts } from "./parts.ts";
@@ -96,9 +96,9 @@ export class RunPhases {
     }
     run.end();
     if (cluster.suppressedFaults > 0 && firstEffects(setup, plan, cluster.firstEffectsUs).length === 0)
-      remark(
-        "warning",
-        "no fault had an effect, because ANTITHESIS_STOP_FAULTS ended or skipped them; ask for fewer or shorter periods",
+      recordObservation(
+        "faults-suppressed",
+        "the faults, because ANTITHESIS_STOP_FAULTS ended or skipped all of them; ask for fewer or shorter periods",
       );
     mark(this.parts, "ended");
   }

@@ -4,7 +4,7 @@ import type { SpawnSyncReturns } from "node:child_process";
 import { dirname, resolve } from "node:path";
 import { credentialsInData } from "../../../text/credentials.ts";
 import { Secrets, type Variables } from "../../../text/secrets.ts";
-import { reportInputs, reportPaths } from "../../common/inputs.ts";
+import { reportInputs, reportPaths, reportVariables } from "../../common/inputs.ts";
 import { ImageError } from "../error.ts";
 import { parseOutput, rejection, runCompose } from "./command.ts";
 import { type Project, parseProject } from "./model.ts";
@@ -84,6 +84,7 @@ function findSecrets(request: ComposeRequest, project: Project, sources: Sources
   );
   const contents = [...Object.values(project.secrets), ...Object.values(project.configs)];
   const used = [...namesIn(text + raw.stdout), ...contents.flatMap(({ environment }) => environment ?? [])];
+  reportVariables(used.filter((name) => name !== "PWD" && request.variables?.[name] === undefined));
   const { all, outer } = lookUpAll(request, sources, used);
   const variables: Variables = Object.assign({}, ...all.toReversed());
   const ofServices = Object.entries(project.services).map(([service, { environment }]) => {

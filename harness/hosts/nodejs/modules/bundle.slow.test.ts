@@ -133,7 +133,6 @@ describe("the command", () => {
       'try { require("node:fs").readFileSync("nowhere"); } catch {}',
     ]);
     expect(`${stdout}${stderr}`.match(/warning: .*/g)?.sort()).toEqual([
-      expect.stringMatching(/^warning: no check judges the responses/),
       expect.stringMatching(/^warning: src.server.cjs:1: src.fast.node is a native add-on/),
       expect.stringMatching(/^warning: src.server.cjs:2: node:child_process cannot run/),
       expect.stringMatching(
