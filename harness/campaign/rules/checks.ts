@@ -119,8 +119,8 @@ export function uncheckedResponses(prepared: Prepared, totals: CampaignTotals): 
 
 /** Says that nothing judges the responses, if that is so. It is known before the first run. */
 export function whyUnchecked({ scenario, protocol, world, invariants, checkers, workload }: Prepared): string | undefined {
-  // The pass of a service says instead that lost writes were not tested.
-  if (scenario.services !== undefined) return undefined;
+  // The pass of a service says instead that lost writes were not tested. With `observe`, the alerts are what is judged.
+  if (scenario.services !== undefined || scenario.observe !== undefined) return undefined;
   const isSearch = scenario.expect.kind === "valid" && scenario.explicit === undefined && scenario.regression !== true;
   // All Linux servers get the check of the exit status, in case they are programs that end.
   const chosen = checkers.filter((checker) => checker !== exitStatusChecker || workload.runsToEnd === true);
