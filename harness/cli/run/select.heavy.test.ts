@@ -198,6 +198,7 @@ describe("--changed", () => {
   });
 
   it("knows that a branch under `old` may move, and a commit may not", async () => {
+    write("app.js");
     write("branch.yaml", "app: ./app.js\nold: { git: main }");
     write("commit.yaml", "app: ./app.js\nold: { git: a1b2c3d }");
     const inputs = await inputsOf(["branch.yaml", "commit.yaml"], undefined);
