@@ -71,14 +71,26 @@ it("a refused call that is caught makes the scenario inconclusive", async () => 
   expect([status, /explain .*ambient/.test(said)], said).toEqual([3, true]);
 });
 
-it("warns once of a timer that is still pending after the import", async () => {
-  const timers = "await new Promise((done) => setTimeout(done, 1));\nsetInterval(() => {}, 1000).unref();";
-  write("early.js", timers, protocolThat(""));
-  const { status, said } = await run(write("early.yaml", scenarioOf("early.js")));
-  expect([status, said.match(/early.js:\d+ calls \w+ while it is imported/g)]).toEqual([
-    0,
-    ["early.js:2 calls setInterval while it is imported"],
-  ]);
+it("never fires a module's timer, and has no verdict only for the protocols that import that module", async () => {
+  write("gauge.js", "await new Promise((done) => setTimeout(done, 1));", "setInterval(() => process.exit(9), 1).unref();");
+  write("first.js", 'import "./gauge.js";', protocolThat(""));
+  write("second.js", 'import "./gauge.js";', protocolThat(""));
+  write(
+    "later.js",
+    'import { setTimeout as sleep } from "node:timers/promises";',
+    "Promise.resolve().then(() => sleep(5));",
+    protocolThat(""),
+  );
+  write("node_modules/cache/index.js", "setInterval(() => process.exit(9), 1).unref();");
+  write("tidy.js", 'import "cache";', "clearTimeout(setTimeout(() => {}, 5));", "setTimeout(() => {});", protocolThat(""));
+  const scenarios = ["first", "second", "later", "tidy"].map((name) => write(`timer-${name}.yaml`, scenarioOf(`${name}.js`)));
+  const allowed = write("timer-with-allow.yaml", scenarioOf("first.js"), "allow: [module-timer]");
+  const { said } = await run(...scenarios, allowed);
+  const { campaigns } = JSON.parse(read("reports/summary.json"));
+  const reasons = campaigns.map(({ reason = "" }) => /\w+\.js:\d+(?= sets a timer)/.exec(reason)?.[0]);
+  expect(reasons.filter(Boolean).sort(), said).toEqual(["gauge.js:2", "gauge.js:2", "later.js:2"]);
+  expect(said).toContain("2 as expected");
+  expect(said).toContain("the timer that the package cache sets while it is imported never fires");
 });
 
 it("a test for a feature of fetch, which makes Node load that, is no violation", () => {

@@ -15,9 +15,13 @@ export interface Allowance {
   readonly matching?: string | undefined;
 }
 
-/** "src/app.js:12" is at "src/app.js" and at "src", but not at "src/app.js:1". */
+/** A source line names the folder of its file. That may be the project's own folder, which has another name in each checkout. */
+const withoutFolder = (place: string): string => place.replace(/^[^/]+\/(?=[^/]+:\d+$)/, "");
+
+/** "src/app.js:12" is at "src/app.js" and at "src", but not at "src/app.js:1". It is also at "app.js:12". */
 function isAt(place: string | undefined, at: string): boolean {
   if (place === undefined) return false;
+  if (withoutFolder(place) === at) return true;
   return place === at || place.startsWith(`${at}:`) || place.startsWith(at.endsWith("/") ? at : `${at}/`);
 }
 
@@ -33,7 +37,7 @@ export function classOf(observation: Observation, allow: readonly Allowance[] = 
 
 /** The narrowest entry that accepts an observation in every run. */
 export function allowanceFor({ code, place, item }: Observation): Allowance {
-  if (place !== undefined) return { code, at: place };
+  if (place !== undefined) return { code, at: withoutFolder(place) };
   return item === undefined ? { code } : { code, matching: escapeRegExp(item) };
 }
 

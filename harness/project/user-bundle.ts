@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { BuildFailure, Plugin } from "esbuild";
+import type { BuildFailure, Metafile, Plugin } from "esbuild";
 import { CodedError } from "../codes.ts";
 import type { PreparedApp } from "../hosts/apps/prepare.ts";
 import { reportPaths } from "../hosts/common/inputs.ts";
@@ -64,11 +64,12 @@ export async function bundleFiles(
   // It is loaded here, so that scenarios without files of the user do not wait for it.
   const { build, transform } = await import("esbuild");
   try {
-    const { outputFiles } = await build({
+    const { outputFiles, metafile } = await build({
       // A file of the user with the same name would be taken for this entry.
-      stdin: { contents: contents.join("\n"), resolveDir: process.cwd(), sourcefile: "<seedquake entry>" },
+      stdin: { contents: contents.join("\n"), resolveDir: process.cwd(), sourcefile: entryName },
       bundle: true,
       write: false,
+      metafile: true,
       format: "esm",
       platform: "node",
       target: "node20",
@@ -79,7 +80,8 @@ export async function bundleFiles(
       logLevel: "silent",
       plugins: [standIns(modules), ourselves, filePlaces(transform)],
     });
-    const code = outputFiles.find(({ path }) => path.endsWith(".mjs"))!.text;
+    const sources = Object.fromEntries(found.map(([name, path]) => [name, sourcesOf(metafile, path)]));
+    const code = `${outputFiles.find(({ path }) => path.endsWith(".mjs"))!.text}export const sources = ${JSON.stringify(sources)};\n`;
     const map = JSON.parse(outputFiles.find(({ path }) => path.endsWith(".map"))!.text) as Bundle["map"];
     // Relative paths would lead from where the bundle lies.
     return { code, map: { ...map, sources: map.sources.map((source) => pathToFileURL(resolve(source)).href) } };
@@ -91,6 +93,15 @@ export async function bundleFiles(
     const place = location === null ? "" : `${location.file}:${location.line}:${location.column + 1}: `;
     throw new UserModuleError(`${place}this cannot be bundled: ${text.charAt(0).toLowerCase()}${text.slice(1)}`, "own-file");
   }
+}
+
+const entryName = "<seedquake entry>";
+
+/** The file at `path`, and all that it imports, directly or not. */
+function sourcesOf({ inputs }: Metafile, path: string): string[] {
+  const files = new Set(inputs[entryName]!.imports.filter(({ original }) => original === path).map((one) => one.path));
+  for (const file of files) for (const one of inputs[file]?.imports ?? []) if (one.external !== true) files.add(one.path);
+  return [...files];
 }
 
 /** A bundle calls the function under this key of globalThis with the name of each file, before it evaluates that file. */

@@ -1,17 +1,17 @@
 /** Imports the bundle of the user's files, and checks what they export. */
 
-import { existsSync, readFileSync, writeSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isMainThread } from "node:worker_threads";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Selector } from "../protocol.ts";
 import { type Catalogue, type OwnFiles, withOwn } from "../scenario/index.ts";
-import { importing, takeImportCalls } from "../sim/index.ts";
+import { importing } from "../sim/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { System } from "../worlds/world.ts";
 import { finishedImport } from "./foreign-code.ts";
 import { importModule } from "./import-module.ts";
+import { type Bundled, observeImport } from "./import-observations.ts";
 import { canonical, pathOfName } from "./places.ts";
 import { findShapeError } from "./shapes.ts";
 import { bundleFiles, nextFile, saveBundle, UserModuleError } from "./user-bundle.ts";
@@ -31,11 +31,13 @@ const kinds = ["protocol", "workload", "fault", "selector", "invariant"] as cons
 /** One file of the user's, bundled and imported: TypeScript too, where Node cannot. @throws UserModuleError */
 export async function importBundled(path: string): Promise<Readonly<Record<string, unknown>>> {
   const name = canonical(resolve(path));
-  return (await importBundle<Readonly<Record<string, unknown>>>(saveBundle(await bundleFiles([[name, resolve(path)]]))))[name]!;
+  return (await importBundle<Readonly<Record<string, unknown>>>(saveBundle(await bundleFiles([[name, resolve(path)]])))).own[
+    name
+  ]!;
 }
 
-/** What the files of a bundle export, by their names. @throws UserModuleError when the import does not finish, else what it throws */
-async function importBundle<Exports>(url: string): Promise<Readonly<Record<string, Exports>>> {
+/** @throws UserModuleError when the import does not finish, else what it throws */
+async function importBundle<Exports>(url: string): Promise<Bundled<Exports>> {
   let current = "a file that a scenario names";
   try {
     const bundled = await finishedImport((startClock) => {
@@ -44,9 +46,9 @@ async function importBundle<Exports>(url: string): Promise<Readonly<Record<strin
         current = name;
         startClock();
       });
-      return importModule(url) as Promise<{ readonly own: Record<string, Exports> }>;
+      return importModule(url) as Promise<Bundled<Exports>>;
     });
-    if (bundled !== undefined) return bundled.own;
+    if (bundled !== undefined) return bundled;
     throw new UserModuleError(
       `${current}: its import did not finish: a top-level await in this file or one of its imports never resolves; remove that await`,
       "own-file",
@@ -66,8 +68,7 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles, mak
   writeStacks();
   let modules: Readonly<Record<string, OwnModule>>;
   try {
-    modules = await importBundle(own.url);
-    warnOfImportCalls(own.url, Object.values(modules));
+    modules = await observeImport(own.url, () => importBundle<OwnModule>(own.url));
     if (makesRuns) await loadSystems(Object.values(modules));
   } catch (error) {
     if (error instanceof UserModuleError) throw error;
@@ -98,18 +99,6 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles, mak
     );
   }
   return whole;
-}
-
-/** Such a timer never fires during a run, and such a date is later than any in a run. Every worker imports the same files. */
-function warnOfImportCalls(url: string, modules: readonly OwnModule[]): void {
-  const calls = takeImportCalls(url);
-  if (!isMainThread || !modules.some(({ protocol }) => protocol !== undefined && protocol.world === undefined)) return;
-  const lines = calls.map(({ call, site = "a module" }) =>
-    call === "Date"
-      ? `warning: ${site} reads Date while it is imported, and gets 1 January 2000. The clocks of nodes start in 1970, so do not compare the two; read it in the node's constructor or in a handler\n`
-      : `warning: ${site} calls ${call} while it is imported. That timer belongs to no node, and never fires during a run; set it in the node's constructor or in a handler\n`,
-  );
-  for (const line of new Set(lines)) writeSync(2, line);
 }
 
 async function loadSystems(modules: readonly OwnModule[]): Promise<void> {

@@ -44,6 +44,7 @@ describe("allow", () => {
     [{ at: "src/app.js:12" }, true],
     [{ at: "src/app.js" }, true],
     [{ at: "src" }, true],
+    [{ at: "app.js:12" }, true],
     [{ at: "src/app.js:1" }, false],
     [{ at: "sr" }, false],
     [{ matching: "on n[12]" }, true],
@@ -56,7 +57,7 @@ describe("allow", () => {
   it("has a line that keeps the earlier entries, and quotes the user's text", () => {
     const item = { code, text: "f(x) failed", item: "f(x)" };
     expect(allowLine([observation, item, item], [{ code: "unplanned-exit" }])).toBe(
-      `allow: [unplanned-exit, { code: ${code}, at: "src/app.js:12" }, { code: ${code}, matching: "f\\\\(x\\\\)" }]`,
+      `allow: [unplanned-exit, { code: ${code}, at: "app.js:12" }, { code: ${code}, matching: "f\\\\(x\\\\)" }]`,
     );
   });
 });

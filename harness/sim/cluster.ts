@@ -263,9 +263,9 @@ export class Cluster extends FaultableCluster {
     this.recorder.halt(family, check, sentence, details);
   }
 
-  /** Calls `onMessage` before a node handles a message from the network. It may halt the run. */
-  watchMessages(onMessage: (node: NodeId) => void): void {
-    this.parts.handler.onMessage = onMessage;
+  /** Calls `onHandler` before each handler of a node, with one of `handlerKind`. It may halt the run. */
+  watchHandlers(onHandler: (node: NodeId, kind: number) => void): void {
+    this.parts.handler.onHandler = onHandler;
   }
 
   /** Records a fact about a node from outside its handlers. Monitors and waiting faults see it like any other. */

@@ -4,7 +4,7 @@ export type { ClientOperation } from "./clients/operations.ts";
 export { Cluster } from "./cluster.ts";
 export { type Effects, effectKind } from "./contract/effects.ts";
 export { importing, setGuards } from "./contract/guards.ts";
-export { takeImportCalls } from "./contract/importing.ts";
+export { takeDateReadings } from "./contract/importing.ts";
 export type { Observer } from "./contract/observer.ts";
 export { packagesWithRandomBytes } from "./contract/random-packages.ts";
 export { filesOfPaths, outsideCaller } from "./contract/sites.ts";

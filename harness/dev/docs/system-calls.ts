@@ -18,8 +18,8 @@ This page lists what the [simulated machine](machine.md#linux-servers) offers to
 |---|---|
 | full | It behaves as on Linux, and a test compares it with the real kernel. Its flags and options have their own degrees. |
 | partial | It works, and the note says how it differs. |
-| absent | It fails as it does on real systems that lack it, so there is no warning. A program that dies of it before it goes on with its work gets no verdict. |
-| missing | It fails, and a warning names it. A program that dies of it gets no verdict ([\`cannot-host\`](errors.md#cannot-host)). |
+| absent | It fails as it does on real systems that lack it, so the result does not list it. A program that dies of it before it goes on with its work gets no verdict. |
+| missing | It fails, and the run is [inconclusive](observations.md). It is only listed as not tested if the program is still starting, or if real systems often refuse it too: a system file, a call of Linux 5.1 or later, or one that fails with EOPNOTSUPP. A program starts until it has accepted a connection, or has listened for a second. A program that dies of it gets no verdict ([\`cannot-host\`](errors.md#cannot-host)). |
 
 Any call, flag or option that is not listed is missing, and so is any other path under \`/dev\`, \`/proc\` and \`/sys\`.
 Flags that Linux ignores are ignored. In a container, a device or top-level entry that real containers lack is absent.`;

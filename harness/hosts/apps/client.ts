@@ -9,9 +9,10 @@ import { causes, explain } from "../common/client-errors.ts";
 import type { App, Asked, Operation, RunInfo } from "../common/define.ts";
 import { AppClient } from "../common/operate.ts";
 import { learnFromHttp, learnLogins } from "../common/run-secrets.ts";
-import { activity, remark } from "../machine/activity.ts";
+import { activity } from "../machine/activity.ts";
 import { Machine } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
+import { recordObservation } from "../machine/observed.ts";
 import type { AppProcess, InstrumentHooks } from "../nodejs/app-process.ts";
 import { requestDiagnostics } from "../nodejs/diagnostics/failed-requests.ts";
 import { notice } from "../nodejs/diagnostics/notices.ts";
@@ -202,7 +203,7 @@ export class ClientMachine extends Machine<NodeProcess> {
       run: this.runInfo,
       isFinal: this.phases?.isFinal(request),
       // Only built-in clients use these two.
-      warn: (text: string) => remark("warning", this.mask?.(text) ?? text),
+      warn: (text: string) => recordObservation("weak-requests", this.mask?.(text) ?? text),
       onHttpMessage: learnFromHttp,
     };
     const { writes } = this.tcp;

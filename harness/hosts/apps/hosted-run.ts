@@ -38,7 +38,8 @@ export class HostedRun {
     if (setup.old !== undefined) releaseOf(setup.old).define();
     const simulate = (): Recording => this.simulate();
     // The race finder compares an app with itself, so a call that is refused in every ordering cannot cause a finding.
-    const limited = setup.workload.usesInstruments === true ? simulate : () => withHostLimit(simulate);
+    const explainsFailures = setup.workload.usesInstruments !== true;
+    const limited = (): Recording => withHostLimit(simulate, { allow: setup.scenario.allow, explainsFailures });
     const recording = withInputs(hosting?.root, limited);
     const phases = this.phases!;
     this.followsShortTimeout = followsShortTimeout(phases.parts, recording);

@@ -188,6 +188,18 @@ describe("errors", () => {
     expect(run.verdict).toBe("unknown");
   });
 
+  it.each([
+    [
+      'try { history.replaceState(null, ""); } catch {}',
+      "unknown",
+      { code: "unsupported-api", place: expect.stringMatching(/:1$/) },
+    ],
+    ["const W = self.Worker; try { new W(); } catch {}", "valid", { code: "absent-feature", item: "Worker" }],
+    ['if (typeof Worker === "function") new Worker("w.js");', "valid", { code: "absent-feature", item: "Worker" }],
+  ])("are observed in %s", async (page, verdict, observation) => {
+    expect((await runPage({ page })).run).toMatchObject({ verdict, observations: [observation] });
+  });
+
   it("do not come from a polyfill, which neither another tab nor the server sees", async () => {
     const print = "try { console.log(String(FileReader)); } catch (error) { console.log(error.name); }";
     const page = `if (process.env.HOSTNAME === "tab1") self.FileReader = 1;\nsetTimeout(() => { ${print} }, 100);`;

@@ -1,12 +1,13 @@
 /**
  * Decides whether a page has failed for lack of a standard API. Such an API is really absent, so that a feature test can choose a fallback.
- * Its use then causes an ordinary error. If the page catches that, it may have a fallback, so the run goes on, and only a violation loses its
- * verdict: see `readAbsent`. If it does not, the run ends. The error is known by the API's name, or by its place just after a read of the API.
+ * Its use then causes an ordinary error. If the page catches that, the run goes on, and the use is observed: see
+ * `readAbsent`. If it does not, the run ends. The error is known by the API's name, or by its place just after a read of the API.
  */
 
-import { CannotHostError } from "../../sim/contract/violation.ts";
+import { recordObservation } from "../machine/observed.ts";
 import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
-import { type AbsentApi, readAbsent } from "../nodejs/lacking.ts";
+import { endAfterRefusal } from "../nodejs/builtins/refused.ts";
+import { type AbsentApi, noteAbsentRead } from "../nodejs/lacking.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { lineOfError } from "../nodejs/places.ts";
 import { hiddenClasses } from "./global-names.ts";
@@ -98,8 +99,10 @@ export class MissingApis {
     const api = owner === "window" ? name : `${owner}.${name}`;
     this.reads.delete(api);
     this.reads.set(api, { name, place: new Error(api) });
-    if (!described.has(api)) described.set(api, { name, sentence: sentenceFor(api), mayPass: true });
-    readAbsent(described.get(api)!);
+    if (!described.has(api)) described.set(api, { name, sentence: sentenceFor(api), continues: true });
+    if (this.app.dead || noteAbsentRead(this.app, described.get(api)!) === "use") return;
+    // The page may have chosen a fallback, or may call a copy later and swallow the error.
+    recordObservation("absent-feature", `what a page does with ${api}, which the simulated browser does not have`, { item: api });
   }
 
   /** Returns `target` behind a proxy that notes such reads. */
@@ -114,20 +117,15 @@ export class MissingApis {
 
   /** For an error that the page has not caught. Ends the run without a verdict if a missing API is its cause, and returns whether it is. */
   blameUncaught(error: unknown): boolean {
-    const sentence = this.explain(error);
-    if (sentence !== undefined) this.app.host.escaped(new CannotHostError(sentence));
-    return sentence !== undefined;
-  }
-
-  private explain(error: unknown): string | undefined {
     const seen = new Set<unknown>();
     for (let cause = error; cause instanceof Error && !seen.has(cause); cause = cause.cause) {
       seen.add(cause);
       const api = this.apiBehind(cause);
       if (api === undefined) continue;
-      return sentenceFor(api, lineOfError(cause));
+      endAfterRefusal(this.app, sentenceFor(api), sentenceFor(api, lineOfError(cause)));
+      return true;
     }
-    return undefined;
+    return false;
   }
 
   private apiBehind(error: Error): string | undefined {

@@ -272,18 +272,25 @@ describe("a report", () => {
 
 describe("a replica that never comes to rest", () => {
   const savesNothing = "add = () => {};";
-  /** The server sends the page a message every 7 ms in these periods. */
-  const busy = (periods: [number, number][], setUp = savesNothing, settle?: string) =>
+  /** In these periods, the page and the server reply to each other. With `sendsByTimer`, the server sends a message every 7 ms instead. */
+  const busy = (periods: [number, number][], setUp = savesNothing, settle?: string, sendsByTimer = false) =>
     runPage({
-      page: pageWith(`${setUp} fetch("/").then(({ body }) => body.pipeTo(new WritableStream()));`),
+      page: pageWith(`${setUp}
+        if (${sendsByTimer}) fetch("/stream").then(({ body }) => body.pipeTo(new WritableStream()));
+        else (async () => { while (performance.now() < 30_000) await (await fetch("/")).text(); })();`),
       server: `import { createServer } from "node:http";
         const isBusy = () => ${JSON.stringify(periods)}.some(([from, until]) => performance.now() >= from && performance.now() < until);
-        createServer((_, response) => {
-          const timer = setInterval(() => (isBusy() ? response.write("x") : performance.now() > 30_000 && clearInterval(timer)), 7);
+        createServer(({ url }, response) => {
+          if (url === "/") return isBusy() ? response.end() : setTimeout(() => response.end(), 1_000);
+          const timer = setInterval(() => (isBusy() ? response.write("x") : clearInterval(timer)), 7);
           response.on("close", () => clearInterval(timer));
         }).listen(80);`,
       scenario: editing({ settle }),
     });
+
+  it("gets its verdict if a timer causes its messages", async () => {
+    expect((await busy([[0, 30_000]], savesNothing, undefined, true)).run.violation?.code).toBe("lost");
+  });
 
   it("ends its run without a verdict 20 s after the last edit, also if a long outage has extended the settle time", async () => {
     const { run, prepared } = await busy([[0, 30_000]]);

@@ -55,7 +55,7 @@ const expected = {
   deleted: ["invalid", "ENOENT"],
   namesake: ["invalid", "ENOENT"],
   absent: ["invalid", "ENOENT"],
-  probes: ["invalid", "boo"],
+  probes: ["unknown", "node:child_process cannot run"],
 } as const;
 write(
   "echo.yaml",

@@ -125,10 +125,13 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
         });
       };
       return withObservations(() =>
-        withHostLimit(() => {
-          const recording = named(simulate());
-          return complete(options.trace === true ? withMessagesShown(recording, nodes) : recording);
-        }),
+        withHostLimit(
+          () => {
+            const recording = named(simulate());
+            return complete(options.trace === true ? withMessagesShown(recording, nodes) : recording);
+          },
+          { allow: setup.scenario.allow },
+        ),
       );
     },
   };

@@ -123,8 +123,8 @@ export class AppProcess {
   dead = false;
   /** How many modules it has loaded. */
   modules = 0;
-  /** How many modules are in the middle of their top-level code. */
-  evaluating = 0;
+  /** The paths of the modules that are in the middle of their top-level code, the innermost last. */
+  readonly evaluating: string[] = [];
   /** Whether it has ever listened on a TCP port or, as a Maelstrom node, sent a message. */
   hasListened = false;
   /** Called when one of its servers has begun to listen. */
@@ -170,7 +170,7 @@ export class AppProcess {
   /** Called with the path of each call of node:fs, before it is looked up. */
   beforeFileCall: (path: string) => void = () => {};
   /** Called when the program asks for a file that is not there. */
-  missed: (kind: "file", name: string) => void = () => {};
+  missed: (path: string, isNeeded: boolean) => void = () => {};
 
   constructor(
     host: Host,

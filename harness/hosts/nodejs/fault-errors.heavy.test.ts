@@ -105,7 +105,7 @@ it.each([
   const { verdict, observations } = await run(code, { fault: restart });
   expect(verdict).toBe("invalid");
   const entry = allowanceFor(observations!.find((one) => one.code === "crash")!);
-  expect(entry).toEqual({ code: "crash", at: expect.stringMatching(/^app\/api\.js:\d+$/) });
+  expect(entry).toEqual({ code: "crash", at: expect.stringMatching(/^api\.js:\d+$/) });
   expect((await run(code, { fault: restart, allow: [entry] })).verdict).toBe("valid");
   expect((await run(code, { fault: restart, role: "expectedExits: [/count/]" })).verdict).toBe("valid");
 });

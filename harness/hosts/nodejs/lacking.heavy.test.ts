@@ -6,6 +6,7 @@ import { builtinModules } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { allowLine } from "../../observations/allow.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { absentGlobals } from "./builtins/absent.ts";
@@ -75,7 +76,7 @@ describe("the running Node.js", () => {
 });
 
 /** One run of a counter whose server runs these statements while it loads and at each request. */
-async function outcomeOf({ loading = "", serving = "", entry = "main.cjs", more = {} }) {
+async function runOf({ loading = "", serving = "", entry = "main.cjs", more = {}, allow = "" }) {
   const folder = project({
     ...more,
     [entry]: `${loading}
@@ -86,15 +87,23 @@ async function outcomeOf({ loading = "", serving = "", entry = "main.cjs", more 
       }).listen(3000);`,
     "own.app.mjs": `export default { roles: { api: { entry: "./${entry}" } },
       operate: async (op) => Number(await (await fetch("http://api:3000/" + op.f)).text()) };`,
-    "own.yaml":
-      "app: ./own.app.mjs\nclients: 1\nworkload: { counter: { operations: 2, within: 1s } }\ncheck: invariants\nstrategy: random\n",
+    "own.yaml": `app: ./own.app.mjs\nclients: 1\nworkload: { counter: { operations: 2, within: 1s } }\ncheck: invariants\nstrategy: random\n${allow}`,
   });
   const prepared = await prepareFile(join(folder, "own.yaml"));
-  const run = await inMacrotask(() => runOnce(prepared, 1));
+  return await inMacrotask(() => runOnce(prepared, 1));
+}
+
+async function outcomeOf(program: Parameters<typeof runOf>[0]) {
+  const run = await runOf(program);
   return { verdict: run.verdict, sentence: run.violation?.sentence ?? run.unknown };
 }
 
 describe("a run", () => {
+  const child = 'try { require("child_process").execSync("true"); } catch {}';
+  const dependency = (name: string, code: string) => ({
+    [`node_modules/${name}/package.json`]: "{}",
+    [`node_modules/${name}/index.js`]: code,
+  });
   const named = (api: string) => ({ verdict: "unknown", sentence: expect.stringContaining(api) });
 
   it.each([
@@ -122,19 +131,90 @@ describe("a run", () => {
     expect(outcome).toMatchObject("navigator" in globalThis ? named("the global navigator") : { verdict: "invalid" });
   });
 
-  it("passes after feature tests, a polyfill, and a call that is tried while a module loads", async () => {
+  it("passes after feature tests, a polyfill, and a call that a package tries while it loads", async () => {
     const serving = `
       if (typeof navigator !== "undefined" && navigator.locks) throw new Error("has navigator");
       if ("navigator" in globalThis || globalThis.navigator?.locks || process.report) throw new Error("has navigator");
       const agent = typeof window === "object" ? window.navigator.userAgent : typeof navigator;
       require("module").runMain?.();
-      require("./late.cjs");
+      require("late");
       globalThis.localStorage ??= { getItem: () => "own" };
       if (localStorage.getItem() !== "own") throw new Error("no polyfill");`;
-    const more = { "late.cjs": 'try { require("child_process").execSync("true"); } catch {}' };
-    expect(await outcomeOf({ loading: "try { process.report.getReport(); } catch {}", serving, more })).toEqual({
-      verdict: "valid",
-    });
+    expect(await outcomeOf({ serving, more: dependency("late", child) })).toEqual({ verdict: "valid" });
+  });
+
+  const addOn = { ...dependency("image", 'require("./image.node");'), "node_modules/image/image.node": "" };
+  const settings = { "settings.json": "{}", ".env": "A=1" };
+  const caught = (code: string) => `const fs = require("fs"); try { ${code}; } catch {}`;
+
+  it.each([
+    ["makes a refused call while it loads", { loading: child }, "unsupported-api"],
+    [
+      "has a package make that call",
+      { loading: 'require("run")();', more: dependency("run", `module.exports = () => { ${child} };`) },
+      "unsupported-api",
+    ],
+    ["does without a package that needs an add-on", { loading: caught('require("image")'), more: addOn }, "unsupported-api"],
+    [
+      "changes a file that it watches",
+      { loading: caught('fs.watch("/data")'), serving: 'fs.writeFileSync("/data/a", "1");' },
+      "unsupported-api",
+    ],
+    [
+      "does without a file of the project",
+      { loading: caught('fs.readFileSync("settings" + ".json")'), more: settings },
+      "missing-file",
+    ],
+    ["makes a refused call while it serves", { serving: child }, "unsupported-api"],
+  ])("has no verdict if the program %s, unless the scenario allows that", async (_, program, code) => {
+    const { verdict, observations = [] } = await runOf(program);
+    expect([verdict, observations.map((one) => one.code)]).toEqual(["unknown", [code]]);
+    expect(await outcomeOf({ ...program, allow: allowLine(observations) })).toEqual({ verdict: "valid" });
+  });
+
+  it.each([
+    ["a package probes while it loads", { loading: 'require("probe");', more: dependency("probe", child) }, 1],
+    [
+      "a package probes just after it has loaded",
+      {
+        entry: "main.mjs",
+        loading: 'import "probe"; await new Promise((done) => setTimeout(done, 5));',
+        more: dependency("probe", `process.nextTick(() => { ${child} });`),
+      },
+      1,
+    ],
+    [
+      "a package does without an add-on",
+      { loading: 'require("any");', more: { ...addOn, ...dependency("any", caught('require("image")')) } },
+      1,
+    ],
+    [
+      "the program tests for a file of the project",
+      { loading: caught('fs.accessSync("settings" + ".json")'), more: settings },
+      1,
+    ],
+    ["the program does without a file of variables", { loading: caught('fs.readFileSync(".e" + "nv")'), more: settings }, 1],
+    [
+      "the program creates the file that it has missed",
+      {
+        loading: `${caught('fs.readFileSync("settings" + ".json")')} fs.writeFileSync("settings" + ".json", "");`,
+        more: settings,
+      },
+      0,
+    ],
+    ["nothing changes a watched file", { loading: caught('fs.watch("/data")'), serving: 'fs.writeFileSync("/tmp/a", "1");' }, 0],
+  ])("passes if %s", async (_, program, gaps) => {
+    const { verdict, observations = [] } = await runOf(program);
+    expect([verdict, observations.map((one) => one.code)]).toEqual(["valid", Array(gaps).fill("absent-feature")]);
+  });
+
+  it("ends if a program floods its sockets, but not if it only writes much", async () => {
+    const writes = (count: number) =>
+      `request.socket.cork(); for (let i = 0; i < ${count}; i++) request.socket.write(""); request.socket.uncork();`;
+    expect(await outcomeOf({ serving: writes(210_000) })).toEqual(
+      named("api has written to its sockets 200000 times within a second"),
+    );
+    expect(await outcomeOf({ serving: writes(20_000) })).toEqual({ verdict: "valid" });
   });
 
   it("keeps the program's own TypeError as a violation", async () => {

@@ -10,9 +10,8 @@
  *   a copy   const { x } = globalThis            counts once the process throws or prints a TypeError that fits the API
  */
 
-import { CannotHostError } from "../../sim/contract/violation.ts";
 import { type AppProcess, currentProcess } from "./app-process.ts";
-import { noteRefusal, RefusedError } from "./builtins/refused.ts";
+import { endAfterRefusal, noteRefusal, RefusedError } from "./builtins/refused.ts";
 import { textAroundRead } from "./places.ts";
 
 export interface AbsentApi {
@@ -22,8 +21,8 @@ export interface AbsentApi {
   readonly sentence: string;
   /** The properties that it really has. An error about one of these of `undefined` is attributed to it. */
   readonly members?: readonly string[];
-  /** Whether a run may pass although the program has used it. A run that fails then has no verdict either way. Default: false. */
-  readonly mayPass?: boolean;
+  /** See `RefusalOptions`. */
+  readonly continues?: boolean;
 }
 
 export type ReadKind = "test" | "use" | "copy";
@@ -45,11 +44,16 @@ const copies = new WeakMap<AppProcess, Set<AbsentApi>>();
 /** Call this from the getter of an absent API, and return its result. */
 export function readAbsent(api: AbsentApi): undefined {
   const proc = currentProcess();
-  if (proc === undefined || proc.dead) return;
+  if (proc !== undefined && !proc.dead) noteAbsentRead(proc, api);
+}
+
+/** Like `readAbsent`, for a caller that needs the kind of the read. */
+export function noteAbsentRead(proc: AppProcess, api: AbsentApi): ReadKind {
   const around = textAroundRead(api.name);
   const kind = around === undefined ? "copy" : kindOfRead(...around);
   if (kind === "use") noteRefusal(proc, api.sentence, api);
   if (kind !== "test") copies.set(proc, (copies.get(proc) ?? new Set()).add(api));
+  return kind;
 }
 
 /** Whether the message of a TypeError may come from using this API. A compiler may have added a digit to its name. */
@@ -73,7 +77,7 @@ export function blameLack(proc: AppProcess, error: unknown): void {
   for (let cause = error; cause instanceof Error && !seen.has(cause); cause = cause.cause) {
     seen.add(cause);
     const sentence = cause instanceof RefusedError ? cause.message : blameAbsent(proc, String(cause.message));
-    if (sentence !== undefined) proc.host.escaped(new CannotHostError(`${proc.host.id} died of a refused call: ${sentence}`));
+    if (sentence !== undefined) endAfterRefusal(proc, sentence, `${proc.host.id} died of a refused call: ${sentence}`);
   }
 }
 

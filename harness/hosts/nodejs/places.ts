@@ -77,6 +77,11 @@ export function framesNow(depth: number): ProgramFrame[] {
   });
 }
 
+/** Whether the user's own code has made the current call, or awaits it. */
+export function isForOwnCode(): boolean {
+  return captureStack(isForOwnCode, deepest, (_error, all) => all).some((frame) => placeOf(frame)?.isPackage === false);
+}
+
 /** The real path of the innermost file of a program on the stack. */
 export function callingFile(): string | undefined {
   const frames = captureStack(callingFile, deepest, (_error, all) => all);

@@ -33,9 +33,14 @@ export class Dispatcher<T extends Task> {
   }
 }
 
+/** The calls from this number on came with Linux 5.1 or later, so programs expect a kernel or a container to refuse them. */
+const firstRecentCall = 424;
+
 function refusal(name: string, error: ErrorName = "ENOSYS", degree: Degree = "missing"): Handler {
   const what = `the system call ${name}`;
-  return ({ kernel, tid }: Task) => (degree === "absent" ? kernel.absent(tid, what, error) : kernel.unsupported(what, error));
+  const isRecent = (systemCalls.get(name) ?? firstRecentCall) >= firstRecentCall;
+  return ({ kernel, tid }: Task) =>
+    degree === "absent" ? kernel.absent(tid, what, error) : kernel.unsupported(what, error, isRecent || error === "EOPNOTSUPP");
 }
 
 /** Records that a thread has got on since its last refusal, unless this call has failed too. */

@@ -92,9 +92,12 @@ export class Kernel {
     return fail(error);
   }
 
-  /** Fails the call, and remembers that in case the program dies of it. `what` comes from the table of calls: see support.ts. */
-  unsupported(what: string, error: ErrorName = "ENOSYS"): never {
-    this.missing.record(what, this.nowMs);
+  /**
+   * Fails the call, and remembers that in case the program dies of it. `what` comes from the table of calls: see support.ts.
+   * `isProbe`: real systems may refuse it too, as file systems and devices do with EOPNOTSUPP.
+   */
+  unsupported(what: string, error: ErrorName = "ENOSYS", isProbe = error === "EOPNOTSUPP"): never {
+    this.missing.record(what, this.nowMs, isProbe);
     return fail(error);
   }
 }

@@ -1,10 +1,10 @@
 /**
- * The form of the table of system calls. Each call, flag, option and path has a degree of support, from which the warnings and the
+ * The form of the table of system calls. Each call, flag, option and path has a degree of support, from which the observations and the
  * reference are generated:
  * - full: as on Linux. A seeded test compares it with the real kernel.
  * - partial: it works, and the note says how it differs.
- * - missing: it fails, a warning names it, and a program that dies of it gets no verdict.
- * - absent: it fails as it does on real systems that lack it. Most programs are prepared for that, so there is no warning.
+ * - missing: it fails, an observation names it, and a program that dies of it gets no verdict.
+ * - absent: it fails as it does on real systems that lack it. Most programs are prepared for that, so it is not observed.
  *   One that dies of it gets no verdict: see absent.ts.
  *
  * Whatever the table does not list is missing.

@@ -3,15 +3,41 @@
 import type { CodeRows } from "../results.ts";
 
 export const simulationCodes = {
+  "unsupported-api": {
+    class: "lacking",
+    means: "A Node.js program or a page has used an API or a native add-on that the simulation lacks.",
+    place: "the source line",
+  },
+  "unsupported-system-call": {
+    class: "lacking",
+    means: "After its start, a Linux program has used a system call, or an option of one, that only the simulated machine lacks.",
+  },
   "module-hooks": {
     class: "lacking",
     means: "A Node.js program has called `module.register`. The simulation does not call the hooks for ES modules.",
     place: "the source line",
   },
+  "missing-file": {
+    class: "lacking",
+    means: "A Node.js program has tried to read a file that is in the project, but not on the simulated disk.",
+    place: "the path on the simulated disk",
+  },
+  "module-timer": {
+    class: "lacking",
+    means: "A protocol's module has set a timer while it was imported. That timer belongs to no node, and never fires.",
+    place: "the source line",
+  },
   "absent-feature": {
     class: "gap",
-    means: "A program has looked for an API, a system call or a file that the simulation lacks, and has done without it.",
-    place: "the source line",
+    means: "A program or one of its dependencies has looked for something that the simulation lacks, and has done without it.",
+  },
+  "weak-requests": {
+    class: "gap",
+    means: "The requests of the built-in HTTP client test less than they seem to, because they are redirected or need no log-in.",
+  },
+  "ignored-record": {
+    class: "gap",
+    means: "A program has written a line to sdk.jsonl that is not JSON.",
   },
   "possible-cause": {
     class: "hint",

@@ -64,12 +64,9 @@ it.skipIf(unsupportedPlatform() !== undefined)(
     const { status, out, err } = seedquake("run --workers 1");
     const printed = `${out}${err}`;
     const warnings = printed.match(/warning: .*/g);
-    const unknownHost = expect.stringMatching(/server.cjs:1: there is no host "\$SECRET_HOST".* \(in 3 runs, first at seed 1\)$/);
     expect(warnings, printed).toEqual([
       expect.stringMatching(/delivered more than once.* \(\d+ times in 3 runs, first at seed 1\)$/),
-      unknownHost,
       expect.stringContaining("the workload requests has no model"),
-      unknownHost,
     ]);
     const { campaigns, skipped } = summaryIn("reports");
     expect(campaigns.flatMap(({ notes }) => notes)).toEqual(expect.arrayContaining(warnings!));

@@ -1,7 +1,6 @@
 /** `env`: what a scenario puts into the environment of an app's servers. An app gets it where a protocol gets its options. */
 
 import type { Options, Protocol } from "../../protocol.ts";
-import { warning } from "../../text/notes.ts";
 import { worldOf } from "../catalogue.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
@@ -16,9 +15,7 @@ export function environmentNotes(written: ScenarioFile["env"], protocol: Protoco
   if (worldOf(protocol).isLive === true) return [];
   return Object.entries(written ?? {})
     .filter(([, value]) => passedVariable(value) !== undefined)
-    .map(([name, value]) =>
-      warning(`${name} has the text ${value}, because only real processes get values from the environment`),
-    );
+    .map(([name, value]) => `${name} has the text ${value}, because only real processes get values from the environment`);
 }
 
 /** The variables as programs see them: texts. */

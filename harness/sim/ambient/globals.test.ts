@@ -7,7 +7,7 @@ import { stat } from "node:fs";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { importing } from "../contract/guards.ts";
-import { takeImportCalls } from "../contract/importing.ts";
+import { takeDateReadings } from "../contract/importing.ts";
 import { alone, run } from "../testing/async-world.ts";
 
 const words = (text) => text.trim().split(/\s+/);
@@ -181,10 +181,8 @@ describe("while a module is imported", () => {
     expect([one[0], one[5]]).toEqual(imported(() => [Math.random(), Math.random()]));
   });
 
-  it("a reading of Date is noted for a warning", () => {
+  it("a reading of Date is noted for a hint", () => {
     expect(imported(() => Date.now())).toBe(Date.UTC(2000, 0));
-    expect(takeImportCalls(import.meta.filename)).toMatchObject([
-      { call: "Date", site: expect.stringContaining("globals.test.ts") },
-    ]);
+    expect(takeDateReadings(import.meta.filename)).toMatchObject([{ site: expect.stringContaining("globals.test.ts") }]);
   });
 });

@@ -13,7 +13,7 @@ import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
 import threads from "node:worker_threads";
 import { engineTraps } from "./engine-jobs.ts";
-import { createReplacements, type GlobalReplacements, noteImportCall } from "./importing.ts";
+import { createReplacements, type GlobalReplacements } from "./importing.ts";
 import { fixLocale } from "./locale.ts";
 import { temporal, temporalNow } from "./temporal.ts";
 
@@ -128,10 +128,7 @@ function trapOf(real: unknown, name: string, path = name.replace("node:", "")): 
       if (name in instead) refuse(name);
     }
     if (args[0] instanceof SimulatedHandle && path.startsWith("clear")) return undefined;
-    if (fixed === undefined) return real.apply(this, args);
-    const result: unknown = path in fixed ? fixed[path]!(args, real.bind(this) as RealCall) : real.apply(this, args);
-    if (path === "setTimeout" || path === "setInterval") noteImportCall(path, result);
-    return result;
+    return fixed !== undefined && path in fixed ? fixed[path]!(args, real.bind(this) as RealCall) : real.apply(this, args);
   };
   // A method of the function (process.hrtime.bigint) is guarded as well. Other properties stay as they are.
   const own = Object.entries(real).map(([key, value]) => [key, trapOf(value, name, `${path}.${key}`)]);

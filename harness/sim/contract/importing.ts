@@ -5,7 +5,7 @@
 
 import crypto from "node:crypto";
 import { stream } from "../core/chance.ts";
-import { callingFiles, callingPackage, userSite } from "./sites.ts";
+import { callingFiles, callingPackage, userSite, writtenFiles } from "./sites.ts";
 import { temporalNow } from "./temporal.ts";
 
 /** Replacements for the real functions, by the names that the guards use. `real` is Node's own function. */
@@ -23,7 +23,7 @@ export function createReplacements(): GlobalReplacements {
   let looks = 0;
   const bytes = (count: number): number[] => Array.from({ length: count }, () => nextRandom() & 0xff);
   const now = (): number => {
-    if (callingPackage() === undefined) noteImportCall("Date", undefined);
+    if (callingPackage() === undefined) dateReadings.push({ site: userSite(), sources: writtenFiles(), files: callingFiles() });
     return firstMs + looks++;
   };
   return {
@@ -94,19 +94,16 @@ export function uuidOf(bytes: readonly number[]): string {
     .join("-");
 }
 
-/** A timer that a module has set while it was imported, or its reading of `Date`. Neither belongs to a node. */
-export interface ImportCall {
-  readonly call: string;
+/** A module's reading of `Date` while it was imported. */
+export interface DateReading {
   readonly site: string | undefined;
+  /** The source files on the stack, from the innermost outwards. */
+  readonly sources: readonly string[];
 }
 
-const importCalls: (ImportCall & { readonly handle: unknown; readonly files: readonly string[] })[] = [];
+const dateReadings: (DateReading & { readonly files: readonly string[] })[] = [];
 
-export function noteImportCall(call: string, handle: unknown): void {
-  importCalls.push({ call, handle, site: userSite(), files: callingFiles() });
-}
-
-/** Those that the module at `url` has made since the last call, without the timers that are over. */
-export function takeImportCalls(url: string): readonly ImportCall[] {
-  return importCalls.splice(0).filter(({ handle, files }) => files.includes(url) && Object(handle)._destroyed !== true);
+/** Those that the module at `url` has made since the last call. */
+export function takeDateReadings(url: string): readonly DateReading[] {
+  return dateReadings.splice(0).filter(({ files }) => files.includes(url));
 }

@@ -145,6 +145,11 @@ export function callingFiles(): readonly string[] {
   return captureStack(callingFiles, deepest, (_error, frames) => frames.map((frame) => frame.getFileName() ?? ""));
 }
 
+/** The source files on the stack, from the innermost outwards. */
+export function writtenFiles(): readonly string[] {
+  return writtenFrames(writtenFiles, deepest).map(({ file }) => file);
+}
+
 function preferOwn(frames: readonly Frame[]): Frame | undefined {
   return frames.find(({ file }) => !file.includes("/node_modules/")) ?? frames[0];
 }

@@ -10,6 +10,9 @@ export class ContractError extends Error {}
 /** A hosted app needs what no simulated process can have. The run ends without a verdict, and the message is its sentence. */
 export class CannotHostError extends Error {}
 
+/** A host has counted more work than a run may have. */
+export class RunTooLongError extends CannotHostError {}
+
 /** The sentence for an exception in seedquake's own code, while it served the program of a node. */
 export function describeOwnError(node: string, error: unknown): string {
   const place = error instanceof Error ? /^\s+at (.*)$/m.exec(error.stack ?? "")?.[1] : undefined;

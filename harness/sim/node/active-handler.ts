@@ -3,13 +3,14 @@
 import { DiskError, type NodeId, type ViolationData } from "../../protocol.ts";
 import { type Effects, effectKind } from "../contract/effects.ts";
 import { type AmbientError, enterHandler, leaveHandler } from "../contract/guards.ts";
-import { handlerKind, handlerLabel } from "../contract/handler-kinds.ts";
+import { handlerLabel } from "../contract/handler-kinds.ts";
 import {
   CannotHostError,
   ContractError,
   type ContractViolation,
   describeCaughtRefusal,
   describeOwnError,
+  RunTooLongError,
   recordLateViolation,
   violationFromError,
 } from "../contract/violation.ts";
@@ -50,8 +51,8 @@ export class ActiveHandler {
   constructing: { readonly id: NodeId } | undefined = undefined;
   /** Describes the first call that the traps have refused during this handler. */
   refusal: string | undefined = undefined;
-  /** See `Cluster.watchMessages`. */
-  onMessage: ((node: NodeId) => void) | undefined = undefined;
+  /** See `Cluster.watchHandlers`. */
+  onHandler: ((node: NodeId, kind: number) => void) | undefined = undefined;
   /** Only in a run that explains a failure. */
   readonly staleWrites: StaleWrites | undefined;
   private readonly deps: Dependencies;
@@ -76,7 +77,7 @@ export class ActiveHandler {
       const sentence = `more than ${budgets.pending} messages and timers were pending at once; the last event was at ${node.id}`;
       recorder.halt("budget", "pending", sentence);
     }
-    if (kind === handlerKind.message) this.onMessage?.(node.id);
+    this.onHandler?.(node.id, kind);
     if (beat !== undefined) beat(events, node.index, loop.nowUs);
     this.kind = kind;
     this.subject = subject;
@@ -98,7 +99,8 @@ export class ActiveHandler {
       this.effects.add(effectKind.die, error, undefined, 0, 0);
       return;
     }
-    if (error instanceof CannotHostError) this.deps.recorder.halt("budget", "cannot-host", error.message);
+    if (error instanceof RunTooLongError) this.deps.recorder.halt("budget", "events", error.message);
+    else if (error instanceof CannotHostError) this.deps.recorder.halt("budget", "cannot-host", error.message);
     else if (error instanceof InternalError || node.code?.isExternal === true) this.reachLimit(describeOwnError(node.id, error));
     else
       this.reportViolation({

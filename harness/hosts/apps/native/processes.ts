@@ -35,14 +35,14 @@ export function register<P extends Process>(node: NodeId, process: P, container 
   return process;
 }
 
-/** How a node's program reports what the simulated Linux lacks. `program`: its name in a warning. */
+/** How a node's program reports what the simulated Linux lacks. `program`: its name in an observation. */
 export function missingOptionsOf(node: NodeId, program: string): MissingOptions {
   if (!survived.has(node)) survived.set(node, new Set());
   return {
     survived: survived.get(node),
-    onUnsupported: (what) =>
+    onUnsupported: (what, isUse) =>
       noticeItem(
-        "absent-feature",
+        isUse === true ? "unsupported-system-call" : "absent-feature",
         `${program} has used ${what}, which the simulated machine does not have, and got an error`,
         what,
       ),

@@ -10,8 +10,8 @@ import { causes, explain } from "../../common/client-errors.ts";
 import type { App, Asked } from "../../common/define.ts";
 import { learnFromHttp } from "../../common/run-secrets.ts";
 import type { ContainerRun } from "../../containers/common/platform.ts";
-import { remark } from "../../machine/activity.ts";
 import type { Machine } from "../../machine/machine.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import { printing } from "../../machine/printing.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
@@ -223,7 +223,7 @@ export async function getReady(
   const context = {
     ...asked,
     timeoutMs,
-    warn: (text: string) => remark("warning", readiness.mask(text)),
+    warn: (text: string) => recordObservation("weak-requests", readiness.mask(text)),
     onHttpMessage: learnFromHttp,
   };
   let activeAtMs = proc.host.elapsed();

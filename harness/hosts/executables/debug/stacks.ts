@@ -3,6 +3,7 @@
 import { basename, join } from "node:path/posix";
 import type { CallStack, StackFrame } from "../../../sim/servers/activity.ts";
 import { cached, ourCacheFolder } from "../../common/cache.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import { hashOfContents } from "../files/hashes.ts";
 import type { Thread } from "../tasks/tasks.ts";
 import { BinutilsError, demangle, type SourceFrame, sourceFramesAt } from "./binutils.ts";
@@ -21,7 +22,10 @@ export class Warnings {
       return work();
     } catch (error) {
       if (!(error instanceof BinutilsError)) throw error;
-      this.onWarning?.(`${error.message}, so ${loss}, and a seed may give another run than elsewhere; install GNU binutils`);
+      recordObservation(
+        "possible-cause",
+        `${error.message}, so ${loss}, and a seed may give another run than elsewhere; install GNU binutils`,
+      );
       return undefined;
     }
   }

@@ -1,8 +1,8 @@
 /** A run with the tape equals the same run on real processes. */
 
 import { copyFileSync } from "node:fs";
-import { afterEach, beforeAll, expect, it, vi } from "vitest";
-import { printing } from "../../machine/printing.ts";
+import { afterEach, beforeAll, expect, it, onTestFinished, vi } from "vitest";
+import { collectNotices } from "../../../observations/notices.ts";
 import { responses, StubError } from "../stub/channel.ts";
 import { reportLayout } from "../stub/protocol.ts";
 import { RealGroup } from "../stub/real-group.ts";
@@ -74,7 +74,6 @@ beforeAll(() => {
 const tapes: Tape[] = [];
 afterEach(() => {
   vi.restoreAllMocks();
-  printing.onWarning = undefined;
   for (const tape of tapes.splice(0)) tape.clear();
 });
 
@@ -187,9 +186,10 @@ it.each(Object.entries(accidents))("makes the run again without the tape if a pr
   const expected = plain([program, "forks"]);
   run([program, "forks"], 10);
   cause();
-  printing.onWarning = vi.fn();
+  const notices = new Map();
+  onTestFinished(collectNotices(notices));
   expect(run([program, "forks"])).toEqual(expected);
   expect(work).toHaveBeenCalledTimes(3);
-  expect(printing.onWarning).toHaveBeenCalledWith(expect.stringContaining("could not be reused"));
+  expect([...notices.values()]).toEqual([{ code: "possible-cause", text: expect.stringContaining("could not be reused") }]);
   expect(tape.stepBytes).toBe(0);
 });

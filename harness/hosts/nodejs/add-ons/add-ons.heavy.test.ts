@@ -56,8 +56,11 @@ describe("what cannot be hosted", () => {
     expect(await refusalOf(files)).toContain(line);
   });
 
-  it("still blames an app for its own error, after it has done without an add-on", async () => {
-    const project = projectWith({ "main.js": 'try { require("resize"); } catch {} null.size;' });
+  it("still blames an app for its own error, after a package has done without an add-on", async () => {
+    const project = projectWith({
+      "main.js": 'require("image"); null.size;',
+      "node_modules/image/index.js": 'try { require("resize"); } catch {}',
+    });
     expect(await printedBy(project, { entry: "./main.js" })).toEqual([expect.stringContaining("TypeError")]);
   });
 

@@ -3,11 +3,9 @@
  * ends only if the process dies of it.
  */
 
-import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
-import { RefusedError } from "../builtins/refused.ts";
+import { endAfterRefusal, noteRefusal, RefusedError } from "../builtins/refused.ts";
 import { blameStub } from "../diagnostics/invented.ts";
-import { notice } from "../diagnostics/notices.ts";
 import { classified, observe } from "../diagnostics/observations.ts";
 import { packagesNow } from "../places.ts";
 
@@ -31,7 +29,7 @@ export function refuseAddOn(file?: string): never {
   const standIn = `./fake-${key.replace(/^.*\/|\.node$/g, "")}.ts`;
   const sentence = `${what}, which cannot run in a simulated process; write a stand-in, and add replace: { ${JSON.stringify(key)}: "${standIn}" } to the role`;
   if (!accelerators.test(key)) {
-    notice("absent-feature", sentence);
+    noteRefusal(currentProcess(), sentence, { continues: true });
     if (name !== undefined) observe(() => ({ kind: "add-on", name }));
     const proc = currentProcess();
     if (proc !== undefined) refused.set(proc, sentence);
@@ -43,7 +41,7 @@ export function refuseAddOn(file?: string): never {
 export function refuseReplacedAddOn(): never {
   const sentence =
     "a package with a native add-on was used; write a stand-in for it, and name that under `replace` in the app file";
-  notice("absent-feature", sentence);
+  noteRefusal(currentProcess(), sentence, { continues: true });
   const proc = currentProcess();
   if (proc !== undefined) refused.set(proc, sentence);
   throw new RefusedError(sentence);
@@ -54,5 +52,5 @@ export function blameAddOn(proc: AppProcess, error: unknown): void {
   blameStub(proc, error);
   const sentence = refused.get(proc);
   if (sentence !== undefined && error instanceof Error && /\bnative|binding|add-?on\b|prebuil/i.test(error.message))
-    proc.host.escaped(new CannotHostError(sentence));
+    endAfterRefusal(proc, sentence);
 }

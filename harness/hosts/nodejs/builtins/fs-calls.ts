@@ -8,6 +8,8 @@ import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
 import { recordExistingFile } from "../diagnostics/limits.ts";
 import { observe } from "../diagnostics/observations.ts";
+import { isLoadingPackage } from "../diagnostics/probes.ts";
+import { noteChangedFile } from "../diagnostics/watched-files.ts";
 import {
   type Bytes,
   bytesOf,
@@ -60,6 +62,8 @@ function shortName(path: string): string {
 
 /** The calls that succeed only if their path exists, before or afterwards. */
 const namingCalls = new Set(["open", "mkdir", "rename", "unlink", "rmdir", "symlink"]);
+const readingCalls = new Set(["open", "scandir"]);
+const changingCalls = new Set(["mkdir", "rename", "unlink", "rmdir", "rm", "symlink", "chmod", "utime"]);
 
 function lookingUp<T>(proc: AppProcess, path: string | undefined, work: () => T): T {
   if (path !== undefined) proc.beforeFileCall(path);
@@ -82,10 +86,12 @@ export function makeFileCalls(proc: AppProcess) {
       const result = lookingUp(proc, path, work);
       if (path !== undefined && namingCalls.has(syscall)) recordExistingFile(proc, path);
       if (dest !== undefined) recordExistingFile(proc, dest);
+      if (path !== undefined && changingCalls.has(syscall)) noteChangedFile(proc, path);
+      if (dest !== undefined) noteChangedFile(proc, dest);
       return result;
     } catch (error) {
       if (error instanceof FileError && error.code === "ENOENT" && path !== undefined)
-        proc.missed("file", `/${files.split(path).join("/")}`);
+        proc.missed(`/${files.split(path).join("/")}`, readingCalls.has(syscall) && !isLoadingPackage(proc));
       if (!(error instanceof FileError || error instanceof DiskError)) throw error;
       const code = error instanceof FileError ? error.code : error.kind === "full" ? "ENOSPC" : "EIO";
       const failed = fileError(code, syscall, path, dest);
@@ -134,6 +140,7 @@ export function makeFileCalls(proc: AppProcess) {
         } else if (exclusive) throw new FileError("EEXIST");
         else if (entry.kind === "directory" && how.writes) throw new FileError("EISDIR");
         else if (empties) files.truncate(entry, 0);
+        if (creates) noteChangedFile(proc, name);
         open.set(nextFd, { entry, path: name, at: 0, ...how });
         return nextFd++;
       });
@@ -203,6 +210,7 @@ export function makeFileCalls(proc: AppProcess) {
       if (!Number.isSafeInteger(at) || at! < 0) at = null;
       const file = descriptor(fd, "write");
       if (!file.writes) throw fileError("EBADF", "write");
+      noteChangedFile(proc, file.path);
       return call("write", undefined, () => {
         const place = file.appends ? files.size(file.entry) : typeof at === "number" ? at : file.at;
         let count = bytes.length;

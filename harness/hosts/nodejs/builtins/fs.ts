@@ -5,7 +5,7 @@ import fs from "node:fs";
 import { callbackify, promisify } from "node:util";
 import { fileConstants } from "../../machine/linux-numbers.ts";
 import type { AppProcess } from "../app-process.ts";
-import { notice } from "../diagnostics/notices.ts";
+import { watchFile } from "../diagnostics/watched-files.ts";
 import { checkFunction } from "./arguments.ts";
 import { makeFileCalls } from "./fs-calls.ts";
 import { checkArguments } from "./fs-checks.ts";
@@ -68,13 +68,9 @@ export function makeFs(proc: AppProcess): { module(): Module; readonly promises:
     const handle = await open(file, options.flag, options.mode);
     return handle.writeFile(data, options).finally(() => handle.close());
   };
-  // Many packages watch their templates or translations in development, and only the process itself could change those.
-  const watch = (): object => {
-    notice(
-      "absent-feature",
-      "fs.watch reports no changes in a simulated process; this matters only if the app waits for changes that it makes itself",
-    );
-    const watcher = Object.assign(new EventEmitter(), { close() {}, ref: () => watcher, unref: () => watcher });
+  const watch = (path: PathLike, options?: { readonly recursive?: unknown }): object => {
+    const close = watchFile(proc, textOf(path), options?.recursive === true);
+    const watcher = Object.assign(new EventEmitter(), { close, ref: () => watcher, unref: () => watcher });
     return watcher;
   };
   Object.assign(promises, {

@@ -14,6 +14,7 @@ import { checkServer } from "../add-ons/servers.ts";
 import { type AppProcess, currentProcess, type Tap } from "../app-process.ts";
 import { notice } from "../diagnostics/notices.ts";
 import { noteFailure, noteOpener } from "../diagnostics/socket-errors.ts";
+import { countWrite } from "../diagnostics/write-limits.ts";
 import { asRequest } from "../request-context.ts";
 import { checkDuration, checkFunction, checkSignal, withCode } from "./arguments.ts";
 import { callable, like, ownOnDemand, standingFor, withLazy } from "./like.ts";
@@ -333,6 +334,7 @@ export class Socket extends Duplex {
 
   /** As in Node, a socket that has ended because its peer did fails a write with EPIPE. */
   override write(...args: unknown[]): boolean {
+    countWrite(this[owner]);
     if (this.allowHalfOpen || !this.readableEnded || !this.writableEnded) return super.write(...(args as [string]));
     const error = Object.assign(new Error("This socket has been ended by the other party"), { code: "EPIPE" });
     this[owner].failures?.onBreak(this, error);

@@ -6,8 +6,10 @@
 import { createRequire } from "node:module";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
-import { type RefusalOptions, recordRefusal } from "../diagnostics/limits.ts";
-import { notice } from "../diagnostics/notices.ts";
+import { isAllowed, recordRefusal } from "../diagnostics/limits.ts";
+import { asObservation, notice, withdrawNotices } from "../diagnostics/notices.ts";
+import { isProbe, isServing } from "../diagnostics/probes.ts";
+import { lineNow } from "../places.ts";
 
 const require = createRequire(import.meta.url);
 
@@ -26,10 +28,52 @@ export class RefusedError extends Error {
   readonly code = "ERR_SEEDQUAKE_REFUSED";
 }
 
-/** Records that the program has used something that the simulation lacks. It also warns, as the run may go on. */
+export interface RefusalOptions {
+  /** A program that catches this refusal is unlikely to have a fallback, so it is never a probe. */
+  readonly isNeeded?: boolean;
+  /** The run goes on after a use, also if the process serves already. */
+  readonly continues?: boolean;
+}
+
+/** The sentences of each process's probes, in their order. */
+const probes = new WeakMap<AppProcess, string[]>();
+
+/** Records that the program has asked for something that the simulation lacks. probes.ts explains when that is a use. */
 export function noteRefusal(proc: AppProcess | undefined, sentence: string, options: RefusalOptions = {}): void {
-  notice("absent-feature", sentence);
-  if (proc !== undefined) recordRefusal(proc, sentence, options);
+  if (proc === undefined || proc.dead) return;
+  const isUse = options.isNeeded === true || !isProbe(proc);
+  const line = lineNow() ?? proc.origin;
+  notice(isUse ? "unsupported-api" : "absent-feature", sentence, line);
+  if (isUse && isAllowed(asObservation("unsupported-api", sentence, line))) return;
+  if (!isUse) probes.set(proc, [...(probes.get(proc) ?? []), sentence]);
+  recordRefusal(proc, sentence, isUse && options.continues !== true && (options.isNeeded === true || isServing(proc)));
+}
+
+/** Runs the top-level code of the module at `path`. If that throws after a probe, the code that has imported it has used the feature. */
+export function evaluateModule(proc: AppProcess, path: string, evaluate: () => void): void {
+  const earlier = probes.get(proc)?.length ?? 0;
+  proc.evaluating.push(path);
+  try {
+    evaluate();
+  } catch (error) {
+    proc.evaluating.pop();
+    const sentence = probes.get(proc)?.slice(earlier).at(-1);
+    if (sentence !== undefined && !isProbe(proc)) {
+      probes.get(proc)!.length = earlier;
+      withdrawNotices("absent-feature", sentence);
+      noteRefusal(proc, sentence, { continues: true });
+    }
+    throw error;
+  }
+  proc.evaluating.pop();
+  // The module has done without them.
+  probes.get(proc)?.splice(earlier);
+}
+
+/** Ends the run without a verdict, because the process cannot go on after the refusal with this sentence. No `allow` would change that. */
+export function endAfterRefusal(proc: AppProcess, sentence: string, reason = sentence): void {
+  withdrawNotices("unsupported-api", sentence);
+  proc.host.escaped(new CannotHostError(reason));
 }
 
 /** Records the refusal before it throws, because the program may catch the error. */

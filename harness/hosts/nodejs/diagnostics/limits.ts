@@ -5,6 +5,8 @@
 
 import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { Recording } from "../../../check/checkers/recording.ts";
+import { type Allowance, classOf } from "../../../observations/allow.ts";
+import type { Observation } from "../../../observations/observation.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { AppProcess } from "../app-process.ts";
 
@@ -15,7 +17,13 @@ interface Limit {
   readonly matters: (recording: Recording) => boolean;
 }
 
-interface RunLimits {
+interface LimitOptions {
+  readonly allow?: readonly Allowance[] | undefined;
+  /** Whether a limit can be the cause of a failure. Default: true. */
+  readonly explainsFailures?: boolean;
+}
+
+interface RunLimits extends LimitOptions {
   /** By sentence or path. */
   readonly reached: Map<string, Limit>;
   /** The files that have been on a machine's disk, each as its node and its path. */
@@ -28,27 +36,18 @@ let current: RunLimits | undefined;
 
 const absolute = ({ host }: AppProcess, path: string): string => `/${host.files.split(path).join("/")}`;
 
-export interface RefusalOptions {
-  /** A program that catches this refusal is unlikely to have a fallback, even while it loads. */
-  readonly isNeeded?: boolean;
-  /** The run goes on and may pass. Only a violation loses its verdict. */
-  readonly mayPass?: boolean;
-}
+/** Whether the scenario of the current run accepts this observation. */
+export const isAllowed = (observation: Observation): boolean => classOf(observation, current?.allow) === "allowed";
 
 /**
- * Ends the run without a verdict: the code behind the call is untested, so it could neither pass nor fail. But many packages try a call
- * while they load, and do without it. That is a feature test, and no cause of a violation if the program then works.
+ * A refused call explains a run in which nothing has succeeded. `endsRun`: the run can neither pass nor fail any more, so the rest of it is
+ * not simulated.
  */
-export function recordRefusal(proc: AppProcess, sentence: string, { isNeeded = false, mayPass = false }: RefusalOptions): void {
-  const { host } = proc;
-  if (current === undefined) return;
-  const isServing = proc.hasListened || host.udp.open > 0 || host.isClient;
-  if ((isNeeded || (isServing && proc.evaluating === 0)) && !mayPass && !proc.dead)
-    host.escaped(new CannotHostError(`${host.id} made a call that was refused: ${sentence}`));
-  const alwaysMatters = isNeeded || isServing || mayPass;
+export function recordRefusal({ host }: AppProcess, sentence: string, endsRun: boolean): void {
+  if (current?.explainsFailures !== true) return;
+  if (endsRun) host.escaped(new CannotHostError(`${host.id} made a call that was refused: ${sentence}`));
   const text = `${host.id} failed after a call was refused: ${sentence}`;
-  const limit = { sentence: () => text, matters: (run: Recording) => alwaysMatters || nothingSucceeded(run) };
-  current.reached.set(`${alwaysMatters} ${text}`, limit);
+  current.reached.set(text, { sentence: () => text, matters: nothingSucceeded });
 }
 
 /** A later limit with the same key replaces this one. */
@@ -70,6 +69,12 @@ export function recordExistingFile(proc: AppProcess, path: string): void {
   current?.existed.add(`${proc.host.id} ${absolute(proc, path)}`);
 }
 
+/** Returns a function that says whether any machine has had this file in the current run so far. */
+export function watchExistence(path: string): () => boolean {
+  const existed = current?.existed ?? [];
+  return () => [...existed].some((one) => one.endsWith(` ${path}`));
+}
+
 /** Looks for missing files in the messages of the error and its causes, as programs often quote one error in another. */
 export function recordFatalError(proc: AppProcess, error: unknown): void {
   const seen = new Set<unknown>();
@@ -83,12 +88,13 @@ export function recordFatalError(proc: AppProcess, error: unknown): void {
 }
 
 /** Makes a run, and sets `hostLimit` of its recording. */
-export function withHostLimit(run: () => Recording): Recording {
+export function withHostLimit(run: () => Recording, { allow, explainsFailures = true }: LimitOptions = {}): Recording {
   const outer = current;
   const reached = new Map<string, Limit>();
-  current = { reached, existed: new Set(), fatal: new Set() };
+  current = { allow, explainsFailures, reached, existed: new Set(), fatal: new Set() };
   try {
     const recording = run();
+    if (!explainsFailures) return recording;
     for (const { matters, sentence } of reached.values()) {
       const hostLimit = matters(recording) ? sentence() : undefined;
       if (hostLimit !== undefined) return { ...recording, hostLimit };

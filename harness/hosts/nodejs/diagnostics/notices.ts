@@ -61,6 +61,24 @@ function keep(code: ObservationCode, key: string, create: () => Notice): void {
   else if (ofCode.size < maxRemembered) ofCode.set(key, create());
 }
 
+/** Takes back the notices with this code and sentence that `notice` has made in this run. */
+export function withdrawNotices(code: ObservationCode, sentence: string): void {
+  const ofCode = waiting.get(code);
+  for (const key of ofCode?.keys() ?? []) if (key.endsWith(` ${sentence}`)) ofCode!.delete(key);
+}
+
+/** The observation that a notice becomes, before it is masked. */
+export function asObservation(
+  code: ObservationCode,
+  sentence: string,
+  line?: string,
+  details: ObservedDetails = {},
+): Observation {
+  return line === undefined
+    ? { ...details, code, text: sentence }
+    : { place: line, ...details, code, text: `${line}: ${sentence}` };
+}
+
 /** Called before a run, to discard the notices made outside of it. */
 export function dropNotices(): void {
   waiting.clear();
@@ -75,11 +93,10 @@ export function reportNotices(mask = (text: string) => text): void {
       const text = sentence();
       if (text === undefined) continue;
       observe(() => ({ kind: "warning", text: mask(text) }));
-      const { place = line, item, example } = details;
+      const { place, item, example, ...others } = asObservation(code, text, line, details);
       const observation: Observation = {
-        ...details,
-        code,
-        text: mask(line === undefined ? text : `${line}: ${text}`),
+        ...others,
+        text: mask(others.text),
         ...(place !== undefined && { place: mask(place) }),
         ...(item !== undefined && { item: mask(item) }),
         ...(example !== undefined && { example: mask(example) }),

@@ -122,7 +122,7 @@ describe("the command", () => {
     });
   };
 
-  it("warns once of what a program misses and hides, and of state that would leak into the next run", () => {
+  it("reports once what a program misses and hides, and of state that would leak into the next run", () => {
     const { stderr, stdout } = run([
       'try { require("./fast.node"); } catch {}',
       'try { require("node:child_process").execSync("true"); } catch {}',
@@ -132,14 +132,13 @@ describe("the command", () => {
       'if (events.starts > 1) throw new Error("it has leaked");',
       'try { require("node:fs").readFileSync("nowhere"); } catch {}',
     ]);
-    expect(`${stdout}${stderr}`.match(/warning: .*/g)?.sort()).toEqual([
-      expect.stringMatching(/^warning: src.server.cjs:1: src.fast.node is a native add-on/),
-      expect.stringMatching(/^warning: src.server.cjs:2: node:child_process cannot run/),
-      expect.stringMatching(
-        /^warning: src.server.cjs:3: .* add files: \[".\/settings.json"\] to the role app \(.*first at seed 1\)$/,
-      ),
-      expect.stringMatching(/^warning: src.server.cjs:5: "starts" is kept in node:events/),
+    expect(`${stdout}${stderr}`.match(/server.cjs:\d: .*/g)?.sort()).toEqual([
+      expect.stringMatching(/^server.cjs:1: src.fast.node is a native add-on/),
+      expect.stringMatching(/^server.cjs:2: node:child_process cannot run/),
+      expect.stringMatching(/^server.cjs:3: .* add files: \[".\/settings.json"\] to the role app \(.*first at seed 1\)$/),
+      expect.stringMatching(/^server.cjs:5: "starts" is kept in node:events/),
     ]);
+    expect(stdout).toContain("1 unknown");
     expect(stdout).not.toMatch(/leaked|invalid/);
   });
 

@@ -9,6 +9,7 @@ import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Files } from "../../machine/disk/files.ts";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
+import { evaluateModule } from "../builtins/refused.ts";
 import { fileURLToPath } from "../builtins/url.ts";
 import { coverageRecorder } from "../coverage/recorder.ts";
 import { noteUnresolved } from "../diagnostics/missing-package.ts";
@@ -250,14 +251,11 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     api._cache[path] = fresh;
     if (isObserving() && isInPackage(path))
       observe(() => ({ kind: "package", name: splitName(path.split("/node_modules/").at(-1)!)[0] }));
-    proc.evaluating++;
     try {
-      fresh.load(path);
+      evaluateModule(proc, path, () => fresh.load(path));
     } catch (error) {
       delete api._cache[path];
       throw error;
-    } finally {
-      proc.evaluating--;
     }
     return fresh;
   }

@@ -72,7 +72,7 @@ export async function runSetup(
   }
   const env = envOfSetup(role, host, port);
   const run = (): void => {
-    const missed = (_kind: "file", path: string): void => observe(() => ({ kind: "missing-file", path }));
+    const missed = (path: string): void => observe(() => ({ kind: "missing-file", path }));
     const options = { program, env: () => env, argv: role.args ?? [], entry: bundled.entry, image: disk, missed };
     const cluster = new Cluster({
       roots: roots(1),

@@ -178,7 +178,7 @@ export class Vfs {
     const { files } = this.proc.host;
     if ((flags & opens.database) !== 0) observe(() => ({ kind: "sqlite-file", path }));
     let entry = files.find(files.split(path));
-    if (entry === undefined && (flags & opens.database) !== 0) this.proc.missed("file", path);
+    if (entry === undefined && (flags & opens.database) !== 0) this.proc.missed(path, false);
     const creates = (flags & opens.creates) !== 0;
     if (creates) entry ??= files.create(path, "file", 0o644);
     if (entry?.kind !== "file") return undefined;

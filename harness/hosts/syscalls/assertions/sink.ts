@@ -4,8 +4,8 @@ import { normalize } from "node:path/posix";
 import { StringDecoder } from "node:string_decoder";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { shortened } from "../../../text/data.ts";
-import { remark } from "../../machine/activity.ts";
 import { reportAssertion, reportSetupComplete } from "../../machine/assertions.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import { S_IFREG, TMPFS_MAGIC } from "../abi/files.ts";
 import type { Kernel } from "../kernel.ts";
@@ -66,7 +66,8 @@ export class AssertionSink extends OpenFile {
     else if (record.kind === "stop-faults") this.host.life?.stopFaults(record.seconds);
     else if (record.kind !== "malformed") return;
     else if (/antithesis_(?:assert|setup)/.test(text)) this.refuse(text, record.problem);
-    else remark("warning", `${this.host.ctx.role} wrote a line to sdk.jsonl that is not JSON, and it was ignored`);
+    else
+      recordObservation("ignored-record", `${this.host.ctx.role} wrote a line to sdk.jsonl that is not JSON, and it was ignored`);
   }
 
   /** The record may be a failed assertion, so the run has no verdict. */

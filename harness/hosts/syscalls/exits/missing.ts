@@ -18,8 +18,11 @@ const anyRefusalMessage = new RegExp(`${refusalMessage.source}|not supported|inv
 const continuingCalls = new Set("socket bind listen connect accept accept4 execve fork vfork wait4 waitid".split(" "));
 
 export interface MissingOptions {
-  /** Called for each refusal that deserves a warning. `what`: such as "the system call fanotify_init". */
-  readonly onUnsupported?: ((what: string) => void) | undefined;
+  /**
+   * Called for the first refusal of each feature. `what`: such as "the system call fanotify_init". `isUse` is false for a probe: a request
+   * that the program makes while it starts, or that real systems may refuse too.
+   */
+  readonly onUnsupported?: ((what: string, isUse?: boolean) => void) | undefined;
   /** The features that earlier starts of this program did without. It is added to. */
   readonly survived?: Set<string> | undefined;
 }
@@ -43,6 +46,7 @@ export class MissingFeatures {
   /** The latest refusal, unless the program has done without that feature. Its last words can blame it at any time. */
   private last: { readonly what: string; readonly atMs: number } | undefined;
   private listenedAtMs: number | undefined;
+  private hasAccepted = false;
   /** The refusals after which their thread has not gone on. The thread is known once its call has returned. */
   private readonly unhandled = new Map<string, number | undefined>();
 
@@ -51,12 +55,14 @@ export class MissingFeatures {
     this.survived = survived;
   }
 
-  record(what: string, nowMs: number): void {
+  /** `isProbe`: real systems may lack it too, so programs have a fallback. */
+  record(what: string, nowMs: number, isProbe = false): void {
     if (this.listenedAtMs !== undefined || !this.survived.has(what)) this.last = { what, atMs: nowMs };
     this.unhandled.set(what, undefined);
     if (this.askedAtMs.has(what)) return;
     this.askedAtMs.set(what, nowMs);
-    this.onUnsupported?.(what);
+    const hasStarted = this.hasAccepted || nowMs - (this.listenedAtMs ?? nowMs) >= survivalMs;
+    this.onUnsupported?.(what, hasStarted && !isProbe && !this.survived.has(what));
   }
 
   /** Called after each system call. `name`: that of the call, if it has succeeded or waits. */
@@ -81,6 +87,7 @@ export class MissingFeatures {
 
   /** The program takes a new connection, so it is not about to end because of an earlier refusal. */
   onAccept(nowMs: number): void {
+    this.hasAccepted = true;
     const untilMs = Math.max(nowMs - reactionMs, this.listenedAtMs ?? 0);
     for (const [what, atMs] of this.askedAtMs) if (atMs <= untilMs) this.survived.add(what);
     this.outlive(untilMs);

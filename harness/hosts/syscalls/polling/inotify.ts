@@ -130,12 +130,12 @@ function addWatch(task: Task, fd: number, at: number, mask: number): number {
   const { node, path, volume } = kernel.part(Tree).find(task, AT_FDCWD, pathAt(task, at), !has(IN_DONT_FOLLOW));
   if (has(IN_ONLYDIR) && node.type !== S_IFDIR) fail("ENOTDIR");
   if (kernel.container?.otherLocks !== undefined && kernel.container.isMounted(path))
-    kernel.missing.record("inotify for the changes that other services make in a volume", kernel.nowMs);
+    kernel.missing.record("inotify for the changes that other services make in a volume", kernel.nowMs, true);
   return file.watch(volume instanceof DiskVolume ? placeOf(volume, path) : path, mask);
 }
 
 const gaps =
-  "A watch belongs to a name, so it misses changes through another hard link, and ends when that name is removed. Listing a directory causes no event. Neither does another service in a shared volume, and a warning says so.";
+  "A watch belongs to a name, so it misses changes through another hard link, and ends when that name is removed. Listing a directory causes no event. Neither does another service in a shared volume, and the result says so.";
 
 export const inotifyCalls: CallTable = {
   inotify_init: full((task) => create(task, 0)),

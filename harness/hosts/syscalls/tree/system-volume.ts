@@ -181,6 +181,6 @@ export const systemVolume: Volume = {
     const isListed = absent.some((prefix) => key === prefix || key.startsWith(`${prefix}/`));
     if (isListed || (container !== undefined && isAbsentInContainers(key)))
       missing.absent.record({ what: `the file ${key.replace("PID", "self")}`, error: "ENOENT", tid: task.tid, atMs: nowMs });
-    else missing.record(`the file ${key}`, nowMs);
+    else missing.record(`the file ${key}`, nowMs, true);
   },
 };
