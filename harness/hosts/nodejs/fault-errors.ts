@@ -69,6 +69,8 @@ export function isProgrammingError(error: unknown): boolean {
 
 /** A program that gives up may take this long to log or to close something. */
 const reactionMs = 10;
+/** A close that comes this soon after data belongs to the response. */
+const closingMs = 1_000;
 
 /** What the tracking needs of a machine. */
 type Surroundings = Pick<ProcessHost, "id" | "ctx" | "life" | "elapsed">;
@@ -78,6 +80,7 @@ interface Link {
   readonly isAccepted: boolean;
   /** Since when it has waited for the connection or for a response, in ms. */
   waitingSinceMs: number | undefined;
+  receivedAtMs?: number;
 }
 
 /** Follows the connections and file calls of one process. A socket is any object that stands for one connection. */
@@ -122,11 +125,20 @@ export class FailureTracker {
     const link = this.links.get(socket);
     if (link === undefined) return;
     link.waitingSinceMs = undefined;
+    link.receivedAtMs = this.host.elapsed();
     this.pending.delete(link.peer);
     if (!link.isAccepted) this.responderInTurn = link.peer;
   }
 
-  /** The connection has failed or was ended by the peer. Marks `error`. */
+  /** The peer has closed the connection. A healthy peer may end its response in that way. */
+  onEnd(socket: object): void {
+    const link = this.links.get(socket);
+    if (link === undefined) return;
+    const hasResponded = link.waitingSinceMs === undefined && this.host.elapsed() - (link.receivedAtMs ?? -Infinity) < closingMs;
+    if (!hasResponded || this.isUnavailable(link.peer)) this.onBreak(socket);
+  }
+
+  /** The connection has failed. Marks `error`. */
   onBreak(socket: object, error?: Error): void {
     const link = this.links.get(socket);
     if (link !== undefined) this.onFailure({ peer: link.peer }, error);
@@ -195,7 +207,8 @@ export class FailureTracker {
   }
 
   private isUnavailable(peer: NodeId): boolean {
-    return this.host.life?.isUnavailable(peer) === true;
+    const { life } = this.host;
+    return life !== undefined && (life.isUnavailable(peer) || life.isStopping(peer));
   }
 }
 

@@ -183,6 +183,10 @@ export class ServerLife implements Life, WatchedServer {
     return this.run.isUnavailable(this.id, peer);
   }
 
+  isStopping(peer: NodeId): boolean {
+    return this.run.cluster.isTerminating(peer);
+  }
+
   onStart(): void {
     this.stability.onStart(this.run.cluster.nowUs);
     if (this.run.cluster.healed) this.promptRestarts++;

@@ -285,7 +285,7 @@ export class Socket extends Duplex {
     const takeFor = this[owner].inContext((request: string | undefined, bytes: Buffer) => asRequest(request, () => take(bytes)));
     const end = (): void => {
       noteFailure(this[owner], this);
-      if (!this.writableEnded) this[owner].failures?.onBreak(this);
+      if (!this.writableEnded) this[owner].failures?.onEnd(this);
       this.push(null);
       // As Node does: an end is noticed although nobody reads.
       if (this.readableLength === 0) this.read(0);
