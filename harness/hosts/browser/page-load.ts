@@ -14,7 +14,7 @@ import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { PageEvent, PageFact } from "../../sim/model/pages.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
-import { followLines, isInPackage, lineNow } from "../nodejs/places.ts";
+import { callerMark, callerNow, followLines, isInPackage, lineNow } from "../nodejs/places.ts";
 import type { BrowserRun } from "./browser-run.ts";
 import { contentsOf, describeNote } from "./indexeddb/notes.ts";
 import type { Neighbour, Profile, TabSlot } from "./profile.ts";
@@ -130,7 +130,8 @@ export class PageLoad implements Neighbour {
     const line = this.isTraced ? lineNow() : undefined;
     // A package has deferred this call, so the stack lacks the page's line. Following promises finds it for later calls, but is slow.
     if (line !== undefined && isInPackage(line)) followLines();
-    return line;
+    const caller = line === undefined ? undefined : callerNow();
+    return caller === undefined ? line : `${line}${callerMark}${caller}`;
   }
 
   note(note: StorageNote): void {
@@ -149,7 +150,7 @@ export class PageLoad implements Neighbour {
   /** States a fact. Call it in a task of this tab, or while it ends. `describe` is called only in a run with a trace. */
   state(fact: PageFact, describe: () => Omit<PageEvent, "profile">, data?: object): void {
     if (!this.hasContext) return;
-    this.machine.ctx.pageFact(fact, this.isTraced ? { ...describe(), profile: this.profile.name } : undefined, data);
+    this.machine.ctx.pageFact(fact, this.isTraced ? { ...withCaller(describe()), profile: this.profile.name } : undefined, data);
     this.mustYield ||= fact !== "storage-read";
   }
 
@@ -209,4 +210,10 @@ export class PageLoad implements Neighbour {
     const { dueMs } = this.app.loop.after(Math.max(delayMs + penaltyMs, behindMs), work);
     if (source !== undefined) lastDueMs.set(source, dueMs);
   }
+}
+
+/** Separates the two lines that `sourceLine` has joined. */
+function withCaller(event: Omit<PageEvent, "profile">): Omit<PageEvent, "profile"> {
+  const [line, caller] = event.line?.split(callerMark) ?? [];
+  return caller === undefined ? event : { ...event, line, caller };
 }

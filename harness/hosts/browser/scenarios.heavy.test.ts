@@ -234,6 +234,19 @@ describe("a report", () => {
     expect(commit?.page.line).toMatch(/page.js:11$/);
   });
 
+  it("keeps the line that has called a helper in another file", async () => {
+    const files = {
+      "helper.js": `export const put = (db, key) => db.transaction("items", "readwrite").objectStore("items").put(1, key);`,
+    };
+    const page = `import { put } from "./helper.js"; ${pageWith("add = (item) => void put(db, item);")}`;
+    const { run } = await runPage({ page, files, scenario: editing({}, { operations: 1 }) });
+    const commit = run.trace.filter(isTabFact).findLast(({ name }) => name === "storage-commit");
+    expect(commit?.page).toMatchObject({
+      line: expect.stringMatching(/helper.js:1$/),
+      caller: expect.stringMatching(/page.js:11$/),
+    });
+  });
+
   it("has a lane for the storage of each profile", async () => {
     const { trace } = (await failing()).run;
     const lanes = ["tab1", "server", "tab2"].map((id) => ({ id, kind: "server", role: "" }) as const);

@@ -152,6 +152,14 @@ export function lineNow(): string | undefined {
   return (follower && askingLines(deepest)[0]?.text) ?? lineOnStack();
 }
 
+/** The first of the user's lines on the stack that is outside the file of the innermost one. It has called a helper in that file. */
+export function callerNow(): string | undefined {
+  const frames = captureStack(callerNow, deepest, (_error, all) => all);
+  const lines = frames.map(placeOf).flatMap((place) => (place?.isPackage === false ? place.text : []));
+  const fileOf = (line: string): string => line.slice(0, line.lastIndexOf(":"));
+  return lines.find((line) => fileOf(line) !== fileOf(lines[0]!));
+}
+
 /** Separates a line from those of its callers, which handler-lines.ts takes off again. */
 export const callerMark = "\u0001";
 /** Separates each of those lines from its column, which tells two calls on one line apart. */

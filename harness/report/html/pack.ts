@@ -22,7 +22,7 @@ const shapes: Readonly<Record<Kind, readonly string[]>> = {
   append: ["log", "#index", "value"],
   truncate: ["log", "#length"],
   sync: ["of"],
-  fact: ["name", "data", "request", "follows", "contents"],
+  fact: ["name", "data", "request", "follows", "contents", "caller"],
   statement: ["language", "verb", "text", "from", "#connection", "result", "error", "waitsFor", "reads", "writes"],
   goal: ["name"],
   log: ["message", "data"],

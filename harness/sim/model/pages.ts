@@ -38,6 +38,8 @@ export interface PageEvent {
   readonly text: string;
   /** The line that began the transaction or the call. */
   readonly line?: string | undefined;
+  /** If that line was called from another of the user's files: the line of that call. */
+  readonly caller?: string;
   /** For a transaction: the stores that it has read or written. */
   readonly stores?: readonly string[];
   /** What a commit has written or deleted, or what a broadcast says. */

@@ -94,12 +94,12 @@ describe.skipIf(missing !== undefined)("the diagram", () => {
   });
 
   it("selects what is under the pointer, and highlights what is related to it", async () => {
-    const { page } = await open(vote, { at: "#select=step-2" });
+    const { page } = await open(vote, { at: "#select=step-3" });
     await settled(page);
     const { x, y } = (await page.evaluate(`document.querySelector("#diagram canvas").mark`)) as { x: number; y: number };
     await page.keyboard.press("]");
     await diagram(page).click({ position: { x, y } });
-    expect(await page.locator(".steps [aria-current] .number").innerText()).toBe("2");
+    expect(await page.locator(".steps [aria-current] .number").innerText()).toBe("3");
     await page.mouse.move(0, 0);
     await keep(page);
     await page.keyboard.press("r");

@@ -65,7 +65,7 @@ export function Logs({ session }: { readonly session: Session }): JSX.Element {
         <Entries
           items={lines}
           current={current}
-          isSelected={current >= 0}
+          isSelected={own >= 0 || lines[current]?.[0] === cursor}
           choice={choice}
           look="logs"
           classOf={(line) => line[3]}

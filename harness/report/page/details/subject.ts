@@ -19,7 +19,7 @@ export function originOf(report: Report, record: TraceRecord): TraceRecord {
   return isDerived && cause !== undefined ? originOf(report, cause) : record;
 }
 
-/** The lines that the story names, then those of the event and its handler, and last the one that has sent its message. */
+/** The lines of the event, of its handler and of its message's sender. Those that the story names come first, unless they lack a caller. */
 export function sourcePlaces(report: Report, { target, step, record }: Selection): Place[] {
   const { view, steps } = report;
   const told = step === undefined ? [] : (steps[step]!.places ?? []);
@@ -29,7 +29,7 @@ export function sourcePlaces(report: Report, { target, step, record }: Selection
   const send = origin.kind === "deliver" || origin.kind === "drop" ? recordOf(view, origin.cause) : undefined;
   const sent = send === undefined ? [] : placesOf(send).map(({ site }) => ({ site, says: `${send.node} sends the message` }));
   const own = [...placesOf(origin), ...effects.flatMap(placesOf).slice(0, 1), ...sent];
-  const all = target !== undefined && "event" in target ? [...own, ...told] : [...told, ...own];
+  const all = (target !== undefined && "event" in target) || "caller" in origin ? [...own, ...told] : [...told, ...own];
   return all.filter(({ site }, i) => all.findIndex((other) => other.site === site) === i).slice(0, maxPlaces);
 }
 

@@ -3,6 +3,7 @@
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { handlerOf } from "../../html/handlers.ts";
 import type { FaultBand } from "../../html/model.ts";
+import { messageDetail, messageName } from "../../words/messages.ts";
 import { cut } from "../../words/text.ts";
 import type { Drawing, Point, Surface } from "../board.tsx";
 import { recordOf } from "../causes.ts";
@@ -39,7 +40,7 @@ export interface Scene extends Frame {
   readonly cursorUs: number | undefined;
   /** The story's steps, by their records. */
   readonly steps: ReadonlyMap<number, number>;
-  readonly story?: readonly { readonly who: string }[];
+  readonly story?: readonly { readonly who: string; readonly text: string }[];
 }
 
 /** Lanes that are drawn, and how high everything is. The lanes share the `room`, in pixels, as long as they stay readable. */
@@ -114,7 +115,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Drawing<number> {
 
 /** A line at the selected time, and a ring with a label around the selected event. Returns the place of that. */
 function drawSelection(scene: Scene, { pen, width, height, colours }: Surface, sheet: Sheet): Point | undefined {
-  const { view, cursor, cursorUs, operations, steps, story, gutter } = scene;
+  const { view, cursor, cursorUs, steps, story, gutter } = scene;
   if (cursorUs === undefined) return undefined;
   const x = sheet.x(cursorUs);
   pen.strokeStyle = colours.accent;
@@ -129,7 +130,8 @@ function drawSelection(scene: Scene, { pen, width, height, colours }: Surface, s
   pen.beginPath();
   pen.arc(x, y, 10, 0, 2 * Math.PI);
   pen.stroke();
-  const name = labelled.has(record.kind) ? label(record, view, operations) : view.messageOf.get(record.n)?.name;
+  const message = "channel" in record ? `${messageName(record)} ${messageDetail(record)}`.trim() : undefined;
+  const name = labelled.has(record.kind) ? labelOf(scene, record) : message;
   // An operation has its own label below the lane of its client.
   if (name !== undefined && view.lanes[lane]!.kind !== "client") {
     const text = cut(name, Math.min(100, Math.floor((width - gutter) / 8)));
@@ -239,8 +241,14 @@ function drawMessages(
   return segments;
 }
 
+/** A story names a crash by its kind of node, so the label takes the verb of the step: a tab "crashes" where a server "is killed". */
+function labelOf({ view, operations, steps, story }: Scene, record: TraceRecord): string {
+  const step = record.kind === "crash" ? story?.[(steps.get(record.n) ?? 0) - 1] : undefined;
+  return step?.text.split(/[,;:(]| in its | at /)[0]?.trim() ?? label(record, view, operations);
+}
+
 function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: readonly TraceRecord[]): Spot[] {
-  const { view, lit, operations, steps } = scene;
+  const { view, lit, steps } = scene;
   const { pen, colours } = surface;
   const { x, y, labels, laneHeight } = sheet;
   const spots: Spot[] = [];
@@ -258,7 +266,7 @@ function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: reado
     pen.globalAlpha = back ? 0.2 : 1;
     drawSign(surface, record, spot.x, spot.y);
     spots.push(spot);
-    const text = labelled.has(kind) && !back && n !== scene.cursor ? label(record, view, operations) : "";
+    const text = labelled.has(kind) && !back && n !== scene.cursor ? labelOf(scene, record) : "";
     if (text === "") continue;
     const weighs = kind === "crash" || kind === "restart" || kind === "wipe" || kind === "disk";
     const isInStory = steps.has(n) || toldHandlers.has(handlerOf(record));

@@ -4,7 +4,7 @@ import { drawText, font, type Pen } from "./pen.ts";
 
 export interface Label {
   readonly text: string;
-  /** Takes the place of `text` if it has room once all labels are placed. It begins at the same point. */
+  /** Takes the place of `text` if it has room once all labels of its weight are placed. It begins at the same point. */
   readonly longer?: string;
   /** Tried in order if `text` has no room. */
   readonly shorter?: readonly string[];
@@ -43,7 +43,14 @@ export interface PlacedLabel extends Box {
 
 const textHalf = 6.5;
 const gap = 2;
-const strongFont = "bold 12px system-ui, sans-serif";
+const fontOf = ({ strong }: Label): string => (strong === true ? "bold 12px system-ui, sans-serif" : font);
+
+type Placed = ReadonlyMap<Label, PlacedLabel>;
+
+function isFree(box: Box, placed: Placed, except?: Box): boolean {
+  for (const other of placed.values()) if (other !== except && overlap(box, other)) return false;
+  return true;
+}
 
 export class Labels {
   private readonly waiting: Label[] = [];
@@ -62,26 +69,31 @@ export class Labels {
 
   /** Draws all labels that fit, and returns their positions. */
   draw(pen: Pen): PlacedLabel[] {
-    const placed: PlacedLabel[] = [];
-    const labels: Label[] = [];
-    for (const label of this.waiting.sort((a, b) => a.weight - b.weight)) {
-      pen.pen.font = label.strong === true ? strongFont : font;
-      let box: PlacedLabel | undefined;
-      for (const text of [label.text, ...(label.shorter ?? [])]) box ??= this.placeOf(pen, { ...label, text }, placed);
-      if (box === undefined) continue;
-      placed.push(box);
-      labels.push(label);
+    const placed = new Map<Label, PlacedLabel>();
+    const groups = Map.groupBy(
+      this.waiting.sort((a, b) => a.weight - b.weight),
+      ({ weight }) => weight,
+    );
+    for (const group of groups.values()) {
+      for (const label of group) {
+        pen.pen.font = fontOf(label);
+        let box: PlacedLabel | undefined;
+        for (const text of [label.text, ...(label.shorter ?? [])]) box ??= this.placeOf(pen, { ...label, text }, placed);
+        if (box !== undefined) placed.set(label, box);
+      }
+      for (const label of group) {
+        const box = placed.get(label);
+        if (box === undefined || label.longer === undefined) continue;
+        pen.pen.font = fontOf(label);
+        placed.set(label, this.lengthened(pen, box, label.longer, placed));
+      }
     }
-    for (const [i, label] of labels.entries()) {
-      pen.pen.font = label.strong === true ? strongFont : font;
-      if (label.longer !== undefined) placed[i] = this.lengthened(pen, placed[i]!, label.longer, placed);
-      write(pen, label, placed[i]!);
-    }
+    for (const [label, box] of placed) write(pen, label, box);
     pen.pen.font = font;
-    return placed;
+    return [...placed.values()];
   }
 
-  private placeOf({ pen }: Pen, label: Label, placed: readonly PlacedLabel[]): PlacedLabel | undefined {
+  private placeOf({ pen }: Pen, label: Label, placed: Placed): PlacedLabel | undefined {
     const half = pen.measureText(label.text).width / 2;
     const size = label.badge === true ? { w: Math.max(8, half + 5), h: 8 } : { w: half, h: textHalf };
     for (const [dx, dy] of [[0, 0] as const, ...(label.else ?? [])]) {
@@ -93,20 +105,22 @@ export class Labels {
       const maxShift = angle !== 0 ? 0 : label.anchored === true ? 12 : size.w * 2 + 4;
       if (x > this.right || Math.abs(x - middle) > maxShift) continue;
       const box = { text: label.text, colour: label.colour, x, y: label.y + dy, ...size, angle };
-      if (!placed.some((other) => overlap(box, other))) return box;
+      if (isFree(box, placed)) return box;
     }
     return undefined;
   }
 
-  private lengthened({ pen }: Pen, box: PlacedLabel, text: string, placed: readonly PlacedLabel[]): PlacedLabel {
+  private lengthened({ pen }: Pen, box: PlacedLabel, text: string, placed: Placed): PlacedLabel {
     const w = pen.measureText(text).width / 2;
     const long = { ...box, text, x: box.x - box.w + w, w };
-    return long.x + w + gap > this.right || placed.some((other) => other !== box && overlap(long, other)) ? box : long;
+    return long.x + w + gap > this.right || !isFree(long, placed, box) ? box : long;
   }
 }
 
-function write({ pen, colours }: Pen, { colour, badge, strong }: Label, { text, x, y, w, angle }: Box): void {
+function write({ pen, colours }: Pen, label: Label, { text, x, y, w, angle }: Box): void {
+  const { colour, badge, strong } = label;
   pen.save();
+  pen.font = fontOf(label);
   pen.translate(x, y);
   pen.rotate(angle);
   pen.textAlign = "center";

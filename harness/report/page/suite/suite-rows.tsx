@@ -42,7 +42,7 @@ export function SuiteRows({ protocol, rows }: Props): JSX.Element {
               <th scope="col">operations</th>
               <th scope="col">faults with an effect</th>
               <th scope="col">goals reached</th>
-              <th scope="col">latency 95 %</th>
+              <th scope="col">latency 95&nbsp;%</th>
               <th scope="col">took</th>
             </tr>
           </thead>

@@ -35,8 +35,15 @@ const verbs: Partial<Record<PageFact, string>> = { "storage-read": "reads", "sto
 export function asDrawn(record: TraceRecord): TraceRecord {
   if (!isTabFact(record)) return record;
   const { page, ...fact } = record;
-  const { text, line, contents } = page;
-  const worded = { ...fact, name: text, data: {}, ...(line !== undefined && { site: line }), ...(contents && { contents }) };
+  const { text, line, caller, contents } = page;
+  const worded = {
+    ...fact,
+    name: text,
+    data: {},
+    ...(line !== undefined && { site: line }),
+    ...(caller && { caller }),
+    ...(contents && { contents }),
+  };
   if (page.stores === undefined) return worded;
   // A label has room only for the beginning.
   const summary = `${fact.node} ${verbs[fact.name] ?? "writes"} ${page.stores.join(", ") || "its database"}`;
