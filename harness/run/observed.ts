@@ -49,7 +49,8 @@ export function decideWithObservations(checked: Finding, { scenario, observation
   // A checker has judged a failure that has ended the run, and the errors of a node whose crash is known are a part of that finding.
   const isJudged = ({ code, hasDecided, data }: Observation): boolean =>
     hasDecided === true || (observationRows[code].violates?.code === "handler-threw" && crashedNodes.has(data?.["node"]));
-  const failures = observations.filter((one) => classOf(one, scenario.allow) === "failure" && !isJudged(one));
+  // A failure that only a search has seen is not counted, and this run does not repeat it.
+  const failures = observations.filter((one) => classOf(one, scenario.allow) === "failure" && one.times !== 0 && !isJudged(one));
   for (const decisive of failures.sort((a, b) => (a.atUs ?? endUs) - (b.atUs ?? endUs))) {
     const finding = known.pass({ verdict: "invalid", violation: violationOf(decisive, endUs) });
     if (finding.verdict === "invalid") return { finding, decisive };

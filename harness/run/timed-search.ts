@@ -25,5 +25,5 @@ export function searchUntil(
   const shared = new Map<string, unknown>();
   const reruns = rerunsOf(withoutPlantedBug(prepared), record, { seed, plan: { operations: [], faults: [], healAtUs: 0 } });
   const result = watchingRuns({ isOutOfTime, shared }, () => prepared.workload.search?.(reruns, onlyDiscovers));
-  return result && { coverage: result.coverage, notes: result.notes, shared };
+  return result && { coverage: result.coverage, notes: result.notes, observations: result.observations, shared };
 }

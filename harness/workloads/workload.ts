@@ -9,6 +9,7 @@ import type { PlannedOperation, Reruns, Script } from "../check/checkers/reruns.
 import type { Coverage } from "../check/coverage.ts";
 import type { Model } from "../check/model.ts";
 import type { Code } from "../codes.ts";
+import type { Observation } from "../observations/observation.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Variables } from "../text/secrets.ts";
@@ -129,7 +130,10 @@ export interface Workload<Settings = unknown> {
    * Makes that search, until `reruns.isOutOfTime()` at the latest, and returns what it tested. With `onlyDiscovers`, it ends once it knows
    * which operations succeed, and plans that share its result overlap nothing.
    */
-  search?(reruns: Reruns, onlyDiscovers?: boolean): { readonly coverage: Coverage; readonly notes: readonly string[] };
+  search?(
+    reruns: Reruns,
+    onlyDiscovers?: boolean,
+  ): { readonly coverage: Coverage; readonly notes: readonly string[]; readonly observations: readonly Observation[] };
   /** Returns notes on the kinds of test that such a search leaves out with these settings, on this system. */
   searchGaps?(settings: Settings, deployment: Deployment): readonly string[];
   /** Whether a failing plan needs no shrinking, as such a search has made it. */

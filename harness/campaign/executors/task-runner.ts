@@ -165,7 +165,8 @@ export class TaskRunner {
     const searched = announcing(outside, () =>
       searchUntil(this.prepared(task.scenario), task.seed, () => isPast(task.untilMs, outside), task.onlyDiscovers),
     );
-    return searched && { ...searched, observations: uncountedObservations([...(outside.notices?.values() ?? [])], []) };
+    const notices = uncountedObservations([...(outside.notices?.values() ?? [])], []);
+    return searched && { ...searched, observations: [...(searched.observations ?? []), ...notices] };
   }
 
   private why({ scenario, futures, run }: WhyTask, { nowMs }: TaskObserver): FailureAnalysis {

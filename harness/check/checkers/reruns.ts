@@ -1,5 +1,6 @@
 /** Further runs of the system under test, which a checker or a workload can request, and the scripts that direct them. */
 
+import type { Allowance } from "../../observations/allow.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { CodePlace } from "./code-events.ts";
 import type { Capabilities, Instruments, Preemption } from "./instruments.ts";
@@ -135,6 +136,8 @@ export interface SearchProgress {
 export interface ScenarioView {
   /** The settings of the scenario's workload. */
   readonly settings: unknown;
+  /** The observations that the scenario accepts. */
+  readonly allow?: readonly Allowance[] | undefined;
   readonly clients: readonly NodeId[];
   readonly servers?: readonly { readonly id: NodeId; readonly role: string }[];
   /** The operations of the plan that is judged; none while plans are generated. */

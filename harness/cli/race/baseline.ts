@@ -39,7 +39,7 @@ export class RaceBaseline {
   private groups: SuiteFinding[][] | undefined;
 
   /**
-   * `entries`: those of the scenario `race`. `failing`: the findings of `result` that are no mere warnings. `isPartial`: the run is one
+   * `entries`: those of the scenario `race`. `failing`: the findings of `result` that fail the command. `isPartial`: the run is one
    * shard, or may have stopped at a finding, so it shows of no entry that it is fixed.
    */
   constructor(entries: readonly BaselineEntry[], result: SuiteResult, failing: readonly SuiteFinding[], isPartial: boolean) {
@@ -81,7 +81,7 @@ export class RaceBaseline {
     return [...kept, ...found];
   }
 
-  /** A warning counts as found, since a few tests may not show that its table holds data. */
+  /** A finding that does not fail counts as found, since a few tests may not show that its table holds data. */
   private get notFound(): BaselineEntry[] {
     return this.entries.filter((entry) => this.wasTested(entry) && !this.isFound(entry, this.result.findings));
   }

@@ -107,7 +107,7 @@ function verdictOf(result: SuiteResult, [first]: readonly Failure[]): Pick<Campa
 export function campaignOf(invocation: Invocation, result: SuiteResult, wallMs: number): Campaign {
   const failing = failingFindings(invocation, result);
   const failures = failing.map((finding, i) => failureOf(invocation, finding, i + 1));
-  const { warnings, lists, notes } = summaryOf(invocation, result);
+  const { observations, lists, notes } = summaryOf(invocation, result);
   const { problem, attempts, coverage } = result;
   return {
     scenario: scenarioOf(invocation, failing[0]),
@@ -127,10 +127,10 @@ export function campaignOf(invocation: Invocation, result: SuiteResult, wallMs: 
     failures,
     notes: [
       ...(problem !== undefined && failures.length > 0 ? [problem.sentence] : []),
-      ...warnings,
       ...lists.map(({ title, items }) => `${title}: ${items.join("; ")}`),
       ...notes,
     ],
+    ...(observations.length > 0 && { observations: observations.map((one) => ({ ...one, times: 0, runs: 0 })) }),
     coverage: { ...coverage, findings: failures.length },
     distinct: { count: attempts, exact: false },
     digest: digestOf(failures.map(({ foundDigest }) => foundDigest)),

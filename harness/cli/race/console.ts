@@ -1,4 +1,4 @@
-/** What a terminal shows of `race`: each finding with its story, then warnings, what was raced, and the verdict. */
+/** What a terminal shows of `race`: each finding with its story, then what is allowed, what was raced, and the verdict. */
 
 import { type BaselineEntry, describeSignature } from "../../campaign/baseline/index.ts";
 import type { Failure } from "../../campaign/campaign.ts";
@@ -97,7 +97,7 @@ export function consoleText(report: RaceReport, setting: Setting): string {
   const [style, verdict] = verdictOf(report, groups.length);
   const notes = groupNotes(summary.notes);
   const sections = [
-    [...summary.warnings, ...notes.warnings.map(warning)].flatMap((line) => wrap(line)).map((line) => paint("yellow", line)),
+    [...notes.warnings.map(warning), ...notes.listed].flatMap((line) => wrap(line)).map((line) => paint("yellow", line)),
     [
       ...known.flatMap(({ signature, violation, fromTest }) =>
         wrap(

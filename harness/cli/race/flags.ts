@@ -1,9 +1,10 @@
 /** The values of the flags that say how a test suite is run. A race file stores them as they were typed, apart from credentials. */
 
+import { type Allowance, classOf } from "../../observations/allow.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { type DatabaseKind, databaseKinds, type SuiteOptions } from "../../web/test-suites/result.ts";
 
-/** The classes of findings that fail only on request. */
+/** The classes of findings that leave the data correct. Only a 5xx fails by default. */
 export const lesserSeverities = ["server-errors", "extra-rows", "status-differences"] as const;
 export type LesserSeverity = (typeof lesserSeverities)[number];
 
@@ -18,6 +19,18 @@ export interface Invocation {
   readonly skip: readonly string[];
   readonly ignore: readonly string[];
   readonly failOn: readonly LesserSeverity[];
+  readonly allow?: readonly AllowableCode[] | undefined;
+}
+
+/** The observations of `race` that prevent a pass. */
+export const allowableCodes = ["server-errors", "left-by-refusal", "unconfirmed-race", "saved-race-not-raced"] as const;
+export type AllowableCode = (typeof allowableCodes)[number];
+
+export const allowancesOf = ({ allow = [] }: Invocation): Allowance[] => allow.map((code) => ({ code }));
+
+export function failsOn(invocation: Invocation, severity: LesserSeverity): boolean {
+  if (invocation.failOn.includes(severity)) return true;
+  return severity === "server-errors" && classOf({ code: severity, text: "" }, allowancesOf(invocation)) === "failure";
 }
 
 const hostForm = /^([^=]+)=([a-z\d_][\w.-]*)?(?::(\d+))?$/i;
@@ -45,8 +58,8 @@ export function variableProblem(text: string): string | undefined {
 /** The invocation must be valid. */
 export function suiteOptionsOf(
   invocation: Invocation,
-): Pick<SuiteOptions, "command" | "setup" | "hosts" | "variables" | "settings"> {
-  const { command, setup, hosts, env, skip, ignore, failOn } = invocation;
+): Pick<SuiteOptions, "command" | "setup" | "hosts" | "variables" | "settings" | "allow"> {
+  const { command, setup, hosts, env, skip, ignore } = invocation;
   return {
     command,
     setup,
@@ -55,6 +68,7 @@ export function suiteOptionsOf(
       return { kind: kind as DatabaseKind, ...(host && { host }), ...(port && { port: Number(port) }) };
     }),
     variables: Object.fromEntries(env.map((text) => [text.slice(0, text.indexOf("=")), text.slice(text.indexOf("=") + 1)])),
-    settings: { skip: [...skip], ignore: [...ignore], allow: lesserSeverities.filter((one) => !failOn.includes(one)) },
+    settings: { skip: [...skip], ignore: [...ignore], allow: lesserSeverities.filter((one) => !failsOn(invocation, one)) },
+    allow: allowancesOf(invocation),
   };
 }

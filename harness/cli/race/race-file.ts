@@ -7,7 +7,7 @@ import { inFolder, raceFileName } from "../../report/words/names.ts";
 import { writePage } from "../../report/write.ts";
 import type { SavedRace } from "../../web/test-suites/result.ts";
 import { UsageError } from "../usage.ts";
-import { hostProblem, type Invocation, lesserSeverities, variableProblem } from "./flags.ts";
+import { allowableCodes, hostProblem, type Invocation, lesserSeverities, variableProblem } from "./flags.ts";
 
 /** Incremented when an older version can no longer read the file. */
 const format = 1;
@@ -38,6 +38,7 @@ const schema = z.strictObject({
   skip: z.array(z.string()).default([]),
   ignore: z.array(z.string()).default([]),
   failOn: z.array(z.enum(lesserSeverities)).default([]),
+  allow: z.array(z.enum(allowableCodes)).optional(),
   race: z.strictObject({
     test,
     route: z.string().min(1),

@@ -92,6 +92,7 @@ const clean = {
   uncalled: [],
   tests,
   notes: [],
+  observations: [],
   attempts: 40,
   isInterrupted: false,
 };
@@ -204,7 +205,7 @@ describe("race", () => {
     expect((await race({ findings: [finding] })).out).toContain(`${pay} with ${refund}: as-if-serial is violated`);
   });
 
-  it("passes with warnings, says what was not raced, and fails on request", async () => {
+  it("passes with undecided findings, says what was not raced, and fails on request", async () => {
     const findings = [findingOf(pay, { severity: "extra-rows", tables: ["audit"] })];
     const result = { findings, uncalled: ["DELETE /users/{id}"], tests: { ...tests, disturbed: [test] } };
     const { status, out } = await race(result);
@@ -213,7 +214,24 @@ describe("race", () => {
     for (const text of ["add --ignore audit", "POST /uploads: it depends on a file", "DELETE /users/{id}", test.name])
       for (const report of [out, read("reports/summary.json")]) expect(report).toContain(text);
     expect((await race(result, "--fail-on", "extra-rows")).status).toBe(1);
-    expect(options().settings.allow).toEqual(["server-errors", "status-differences"]);
+    expect(options().settings.allow).toEqual(["status-differences"]);
+  });
+
+  it.each([
+    [1, "server-errors", { findings: [findingOf(pay, { severity: "server-errors" })] }],
+    [3, "unconfirmed-race", { observations: [{ code: "unconfirmed-race", text: "a race was seen once" }] }],
+  ] as const)("exits with %i for %s, and prints the flag that accepts it", async (expected, code, result) => {
+    const { status, out } = await race(result);
+    expect([status, out]).toEqual([expected, expect.stringContaining(`to accept: add to the command: --allow ${code}`)]);
+    expect(await race(result, "--allow", code)).toMatchObject({ status: 0, out: expect.stringContaining("allowed: ") });
+  });
+
+  it("is inconclusive if the test of a saved race has run, and its route could not be raced", async () => {
+    await race({ findings: [findingOf("POST /uploads")] }, "--save");
+    const { status, out } = await race({});
+    expect([status, out]).toEqual([3, expect.stringMatching(/add to the command: --skip .POST \/uploads./)]);
+    expect((await race({ testsWithRequests: [[]] })).status).toBe(0);
+    expect((await race({ coverage: coverageOf(pay, "POST /uploads") })).status).toBe(0);
   });
 
   it("names the statuses and the test of a race in which only they differ, and announces a long finding whole", async () => {
@@ -224,7 +242,7 @@ describe("race", () => {
       return { ...clean, findings: [findingOf(pay, { severity: "status-differences", violation })] };
     });
     const { out, err } = await race({});
-    expect(out).toContain(`In ${test.file} > ${test.name}: ${sentence}`);
+    expect(out).toContain(`in ${test.file} > ${test.name}: ${sentence}`);
     expect(err).toContain(`found: ${sentence}`);
   });
 

@@ -14,11 +14,20 @@ import { readShard } from "../run/shard.ts";
 import { UsageError } from "../usage.ts";
 import { bailOf } from "./baseline.ts";
 import { commandLineOf } from "./campaign.ts";
-import { hostProblem, type Invocation, type LesserSeverity, lesserSeverities, variableProblem } from "./flags.ts";
+import {
+  type AllowableCode,
+  allowableCodes,
+  hostProblem,
+  type Invocation,
+  type LesserSeverity,
+  lesserSeverities,
+  variableProblem,
+} from "./flags.ts";
 import { checkPlatform, chooseIsolation } from "./isolation.ts";
+import { withMissedRaces } from "./observed.ts";
 import { raceSetting } from "./outcome.ts";
 import { readSavedRaces } from "./race-file.ts";
-import { RaceReports, type ReportFlags, withMissedRaces } from "./reports.ts";
+import { RaceReports, type ReportFlags } from "./reports.ts";
 import { runTests } from "./run-tests.ts";
 import { RaceSecrets } from "./secrets.ts";
 import { removeShardFile, writeShardFile } from "./shards.ts";
@@ -31,15 +40,14 @@ interface RaceFlags extends ReportFlags {
   readonly skip?: readonly string[];
   readonly ignore?: readonly string[];
   readonly failOn?: readonly LesserSeverity[];
+  readonly allow?: readonly AllowableCode[];
   readonly time?: number;
 }
 
 const emptyProblem = (text: string): string | undefined => (text.trim() === "" ? "expected a value, found none" : undefined);
 
-function severityProblem(text: string): string | undefined {
-  return lesserSeverities.some((one) => one === text)
-    ? undefined
-    : `there is no such class; ${didYouMean(text, lesserSeverities)}`;
+function notAmong(names: readonly string[], what: string): typeof emptyProblem {
+  return (text) => (names.includes(text) ? undefined : `there is no such ${what}; ${didYouMean(text, names)}`);
 }
 
 function repeatable(flags: string, doc: string, problemOf = emptyProblem): Option {
@@ -66,7 +74,10 @@ export const add: Add = (cli, end) => {
     )
     .addOption(repeatable("--skip <route>", "a route that is not raced; * stands for any text"))
     .addOption(repeatable("--ignore <name>", "a table or column that is not compared"))
-    .addOption(repeatable("--fail-on <class>", `also fail on ${lesserSeverities.join(", ")}`, severityProblem))
+    .addOption(
+      repeatable("--fail-on <class>", "also fail on extra-rows or status-differences", notAmong(lesserSeverities, "class")),
+    )
+    .addOption(repeatable("--allow <code>", "accept an observation, such as server-errors", notAmong(allowableCodes, "code")))
     .addOption(new Option("--time <duration>", "stop after this long, e.g. 10m").argParser(duration))
     .option("--shard <i/n>", "race only this share of the test files, e.g. 2/4, or auto; `merge` joins the results")
     .option("--bail", "stop at the first finding that fails")
@@ -83,7 +94,7 @@ Examples:
   seedquake race -- npm test
   seedquake race --setup "alembic upgrade head" -- pytest tests/api
   seedquake race --no-isolation --env 'APP_DB_URL={postgres.url}' -- npx vitest run
-  seedquake race --baseline scenarios/baseline.json --fail-on server-errors -- npm test`,
+  seedquake race --baseline scenarios/baseline.json --fail-on extra-rows -- npm test`,
     )
     .action(async (command: string[], flags: RaceFlags) => end(await race(invocationOf(command, flags), flags)));
   addIsolationFlag(added);
@@ -107,8 +118,10 @@ function invocationOf(command: readonly string[], flags: RaceFlags): Invocation 
       `"${program}": expected a program and its arguments as separate words; remove the quotes, or write -- sh -c ${posixQuote(program)}`,
       "test-command",
     );
-  const { setup, start, host: hosts = [], env = [], skip = [], ignore = [], failOn = [] } = flags;
-  return { command, setup, start, hosts, env, skip, ignore, failOn };
+  const { setup, start, host: hosts = [], env = [], skip = [], ignore = [], failOn = [], allow } = flags;
+  if (failOn.includes("server-errors") && allow?.includes("server-errors") === true)
+    throw new UsageError("server-errors is under both --fail-on and --allow; remove one of them", "command-line");
+  return { command, setup, start, hosts, env, skip, ignore, failOn, ...(allow && { allow }) };
 }
 
 async function race(typed: Invocation, flags: RaceFlags): Promise<number> {

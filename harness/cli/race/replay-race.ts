@@ -11,6 +11,7 @@ import { UsageError } from "../usage.ts";
 import { campaignOf, commandLineOf, reportedFindings } from "./campaign.ts";
 import { consoleText } from "./console.ts";
 import { checkPlatform, chooseIsolation } from "./isolation.ts";
+import { withObservedProblem } from "./observed.ts";
 import { exitStatusOf, raceSetting } from "./outcome.ts";
 import { readRaceFile, saveRace } from "./race-file.ts";
 import { runTests } from "./run-tests.ts";
@@ -45,7 +46,7 @@ export async function replayRace(file: string, flags: { readonly out: string; re
   const { result: whole, wallMs } = await runTests(typed, secrets, { saved: [race], isReplay: true, consent }, log);
   // The other routes were left out on purpose.
   const operations = whole.coverage.operations.filter(({ name }) => name === race.route || name === race.partner?.route);
-  const result = { ...whole, uncalled: undefined, coverage: { ...whole.coverage, operations } };
+  const result = withObservedProblem(invocation, { ...whole, uncalled: undefined, coverage: { ...whole.coverage, operations } });
   const campaign = campaignOf(invocation, result, wallMs);
   // Folders of their own keep the reports of `race` as they are.
   const failing = reportedFindings(invocation, result, campaign).map(({ finding, reported: { links: _, ...one } }) => ({

@@ -5,7 +5,6 @@ import type { BaselineEntry, BaselineStatus } from "../../campaign/baseline/inde
 import type { Failure, Suite } from "../../campaign/campaign.ts";
 import { noPaint, type Reporter, type Setting } from "../../report/index.ts";
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
-import { isJudged, routesOf } from "../../web/test-suites/findings.ts";
 import type { SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 import { onConsole } from "../consent.ts";
 import { folderToWrite } from "../reports-folder.ts";
@@ -17,24 +16,16 @@ import { RaceBaseline } from "./baseline.ts";
 import { campaignName, campaignOf, fileNameOf, reportedFindings } from "./campaign.ts";
 import { consoleText } from "./console.ts";
 import type { Invocation } from "./flags.ts";
+import { withObservedProblem } from "./observed.ts";
 import { exitStatusOf, raceSetting } from "./outcome.ts";
-import { type readSavedRaces, saveRace } from "./race-file.ts";
-import { failingFindings, isRaced, summaryOf } from "./summary.ts";
+import { saveRace } from "./race-file.ts";
+import { failingFindings, summaryOf } from "./summary.ts";
 
 export interface ReportFlags extends BaselineFlags {
   readonly reporter: readonly string[];
   readonly save?: boolean;
   readonly out: string;
   readonly verbose?: boolean;
-}
-
-/** Adds a note for each saved race whose requests were not raced against each other. */
-export function withMissedRaces(result: SuiteResult, saved: ReturnType<typeof readSavedRaces>): SuiteResult {
-  const missed = saved.filter(
-    ({ race }) => !isRaced(result.coverage, race.route) || (race.partner && !isJudged(result.coverage, race)),
-  );
-  const notes = missed.map(({ file, race }) => `${file}: ${routesOf(race).join(" with ")} was not raced`);
-  return { ...result, notes: [...notes, ...result.notes] };
 }
 
 export class RaceReports {
@@ -61,7 +52,8 @@ export class RaceReports {
   }
 
   /** Returns the exit status. `log`: where the output of the tests is. */
-  write(invocation: Invocation, result: SuiteResult, wallMs: number, log: string): number {
+  write(invocation: Invocation, searched: SuiteResult, wallMs: number, log: string): number {
+    const result = withObservedProblem(invocation, searched);
     const { flags, gate, note } = this;
     const { terminal, beside, files } = this.destinations;
     const campaign = campaignOf(invocation, result, wallMs);
@@ -93,17 +85,12 @@ export class RaceReports {
     };
     writeReports(folder, suite, setting);
 
-    const report = {
+    const summary = summaryOf(
+      invocation,
       result,
-      summary: summaryOf(invocation, result),
-      failing,
-      added,
-      known,
-      undecided,
-      newEffectsOf,
-      log,
-      wallMs,
-    };
+      failing.map(({ finding }) => finding),
+    );
+    const report = { result, summary, failing, added, known, undecided, newEffectsOf, log, wallMs };
     // The reporters for people lay out scenarios and seeds, which a test suite does not have.
     const render = (reporter: Reporter, how: Setting): string =>
       reporter.live === undefined ? reporter.render(suite, how) : consoleText(report, how);

@@ -13,11 +13,12 @@ import { parseResult, type SuiteResult } from "../../web/test-suites/result.ts";
 import { folderToRead } from "../reports-folder.ts";
 import { UsageError } from "../usage.ts";
 import type { Invocation } from "./flags.ts";
+import { withMissedRaces } from "./observed.ts";
 import { readSavedRaces } from "./race-file.ts";
-import { RaceReports, type ReportFlags, withMissedRaces } from "./reports.ts";
+import { RaceReports, type ReportFlags } from "./reports.ts";
 
 /** Incremented whenever `SuiteResult` changes. The file only passes from the shards to `merge`, which have the same version. */
-const format = 1;
+const format = 2;
 
 interface ShardFile {
   readonly shard: Shard;

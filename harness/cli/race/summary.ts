@@ -1,17 +1,19 @@
-/** What every report of `race` says beside the failing findings: warnings, and the routes and tests that need attention. */
+/** What every report of `race` says beside the failing findings: observations, and the routes and tests that need attention. */
 
+import { type Classified, observationNotes } from "../../observations/notes.ts";
 import { shellQuote } from "../../report/words/names.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import { nameOf } from "../../web/races/call.ts";
-import { describeAccepted } from "../../web/races/checks/accepted.ts";
+import { allowedServerErrors, undecidedFindings } from "../../web/races/checks/accepted.ts";
 import type { Test } from "../../web/test-suites/protocol.ts";
 import type { SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
-import type { Invocation } from "./flags.ts";
+import { failsOn, type Invocation } from "./flags.ts";
+import { acceptingFlags, classify } from "./observed.ts";
 
 export interface Summary {
-  /** The findings that do not fail. */
-  readonly warnings: readonly string[];
+  /** They include the findings that do not fail, and each has its line in `notes`. */
+  readonly observations: readonly Classified[];
   /** None is empty. */
   readonly lists: readonly { readonly title: string; readonly items: readonly string[] }[];
   readonly notes: readonly string[];
@@ -19,8 +21,8 @@ export interface Summary {
 
 export const testName = ({ file, name }: Test): string => [file, name].filter(Boolean).join(" > ") || "an unnamed test";
 
-export function fails({ failOn }: Invocation, { severity }: SuiteFinding): boolean {
-  return severity === "wrong-data" || failOn.includes(severity);
+export function fails(invocation: Invocation, { severity }: SuiteFinding): boolean {
+  return severity === "wrong-data" || failsOn(invocation, severity);
 }
 
 export const failingFindings = (invocation: Invocation, { findings }: SuiteResult): SuiteFinding[] =>
@@ -37,7 +39,8 @@ export function coverageSentence({ tests, coverage: { operations }, attempts }: 
   return `${wrote}; ${raced} ${raced === 1 ? "was" : "were"} raced, in ${countOf(attempts, "attempt")}`;
 }
 
-export function summaryOf(invocation: Invocation, result: SuiteResult): Summary {
+/** `failing`: the findings that fail the command. */
+export function summaryOf(invocation: Invocation, result: SuiteResult, failing = failingFindings(invocation, result)): Summary {
   const { findings, coverage, uncalled = [], tests, notes, problem, isInterrupted } = result;
   const isComplete = problem === undefined && !isInterrupted;
   const accepted = findings
@@ -67,10 +70,18 @@ export function summaryOf(invocation: Invocation, result: SuiteResult): Summary 
     { title: "tests that the attempts disturbed (they pass without seedquake's requests)", items: tests.disturbed.map(testName) },
     { title: "tests that fail without any attempt too", items: tests.failing.map(testName) },
   ];
+  const undecided = undecidedFindings(accepted, (table) => `add --ignore ${shellQuote(table)}`);
+  const observations = classify(invocation, [...undecided, ...result.observations]);
   return {
-    warnings: describeAccepted(accepted, (table) => `add --ignore ${shellQuote(table)}`),
+    observations,
     lists: lists.filter(({ items }) => items.length > 0),
-    notes: [...untried, ...notes],
+    notes: [
+      ...allowedServerErrors(accepted),
+      ...observationNotes(observations, [], true),
+      ...acceptingFlags(invocation, result, failing),
+      ...untried,
+      ...notes,
+    ],
   };
 }
 

@@ -16,9 +16,9 @@ export function resultCaches(prepared: Prepared, conditions: NetworkConditions):
   let cluster: string | undefined;
   /** A key includes everything in the scenario on which a calm run depends. */
   const keyOf = (own: string): string => {
-    const { servers, clients, options, policy, workload, settleUs } = scenario;
+    const { servers, clients, options, policy, workload, settleUs, allow } = scenario;
     const ofApp = [scenario.old, scenario.disk, scenario.start, scenario.date, scenario.knownAssertions, scenario.knownFindings];
-    cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, mutation, ofApp]);
+    cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, mutation, ofApp, allow]);
     return `${cluster}${own}`;
   };
   function keep<T>(own: string, compute: () => T): T {

@@ -8,6 +8,7 @@ import type { Prepared } from "../prepared.ts";
 export function scenarioView({ scenario, faults, mutation, documents }: Prepared, plan: Plan): ScenarioView {
   return {
     settings: scenario.workload.settings,
+    allow: scenario.allow,
     clients: scenario.clients,
     servers: scenario.servers.filter(({ spare }) => spare !== true),
     operations: plan.operations,

@@ -24,5 +24,6 @@ export const callSchema = z.looseObject({
   retryOf: z.string({ error: "expected the id of an earlier operation, such as o1" }).optional(),
   event: count(1).optional(),
   copies: count(10).optional(),
+  checksSkew: z.boolean({ error: "expected true or false" }).optional(),
   readOnly: z.boolean({ error: "expected true or false" }).optional(),
 });

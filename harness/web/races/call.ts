@@ -40,6 +40,8 @@ export interface Call extends HttpRequest, Op {
   readonly expectsRefusal?: true;
   /** Neither it nor the request that it overlaps stores anything, so their responses are checked. */
   readonly readOnly?: true;
+  /** It is a read that is held during a write. Its response must be the one from before or after that write. */
+  readonly checksSkew?: true;
   /** It has been seen to change a database, so it is a write whatever its method. */
   readonly writes?: true;
 }

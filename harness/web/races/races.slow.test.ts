@@ -325,7 +325,7 @@ it("finds a race that shows only in the items beside those that are worked on", 
   expect(await findings(app)).toEqual([expect.stringMatching(/DELETE \/items.*place 2; .* 1$/)]);
 });
 
-it("warns of a read that mixes the states before and after a write, and not of one that reads atomically", async () => {
+it("fails a read that mixes the states before and after a write, and not one that reads atomically", async () => {
   const app = lists(
     { "GET /lists/{listId}/summary": null },
     `route("GET /lists/{listId}/summary", async ({ listId }) => {
@@ -333,10 +333,16 @@ it("warns of a read that mixes the states before and after a write, and not of o
       return [200, { at: Date.now(), ...(await get("SELECT size, (SELECT count(*) FROM items WHERE list = l.id) AS n FROM lists l WHERE id = ?", listId)) }];
     });`,
   );
-  const { verdict, notes = [] } = await run(app);
-  expect(verdict).toBe("as expected");
-  expect(notes.filter((note) => note.startsWith("warning: read skew"))).toEqual([
-    expect.stringContaining(": GET /lists/{listId} during POST /lists/{listId}/items. "),
+  const { failures, coverage, notes = [] } = await run(app);
+  expect([coverage!.findings, failures[0]?.violation.sentence]).toEqual([
+    1,
+    expect.stringMatching(/^read skew: GET \/lists\/\d overlapped POST \/lists\/\d\/items/),
+  ]);
+  const line = notes.find((note) => note.startsWith("to accept"))!.replace(/^.*scenario: /, "");
+  const allowed = await run({ ...app, scenario: line });
+  expect([allowed.verdict, allowed.notes]).toEqual([
+    "as expected",
+    expect.arrayContaining([expect.stringMatching(/^allowed: read skew/)]),
   ]);
 });
 

@@ -72,7 +72,7 @@ export const settingsSchema = z.strictObject({
   "side-effects": z
     .enum(["best-effort", "exactly-once"], { error: "expected best-effort or exactly-once" })
     .describe(
-      "whether an outgoing call or a mail that is missing or repeated after a fault is a warning or a violation (default: best-effort, a warning)",
+      "whether an outgoing call or a mail that is missing or repeated after a fault is only listed, or is a violation (default: only a call that the app itself repeats is a violation)",
     )
     .optional(),
   within: duration.describe("the time over which the groups are spread, and in which faults happen (default: 3s)").optional(),

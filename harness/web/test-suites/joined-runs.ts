@@ -1,6 +1,7 @@
 /** Joins what several runs of the tests have found: the shards of a suite, or the passes of a run with a time limit. */
 
 import type { PairCoverage } from "../../check/coverage.ts";
+import { observationKey } from "../../observations/observation.ts";
 import { keyOfPair, mergeFindings } from "./findings.ts";
 import type { SuiteResult } from "./result.ts";
 
@@ -29,6 +30,7 @@ export function joinRuns(runs: readonly Searched[]): Searched {
   const [uncalled, ...others] = runs.flatMap((run) => (run.uncalled === undefined ? [] : [run.uncalled]));
   return {
     findings,
+    observations: [...new Map(runs.flatMap((run) => run.observations).map((one) => [observationKey(one), one])).values()],
     dataTables,
     testsWithRequests: runs.flatMap((run) => run.testsWithRequests),
     cutShort: runs.flatMap((run) => run.cutShort),

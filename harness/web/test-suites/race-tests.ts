@@ -6,7 +6,8 @@ import { fileURLToPath } from "node:url";
 import { helperFile } from "../../hosts/live/helpers.ts";
 import { standards } from "../../hosts/live/isolation/endpoints.ts";
 import { type Confinement, confinementOf, launch } from "../../hosts/live/isolation/launch.ts";
-import { notTested, warning } from "../../text/notes.ts";
+import type { Observation } from "../../observations/observation.ts";
+import { notTested } from "../../text/notes.ts";
 import type { Consent } from "../../worlds/consent.ts";
 import { abandonedJournals } from "./abandoned-journals.ts";
 import { hostsIn, readProjectVariables } from "./addresses.ts";
@@ -35,11 +36,8 @@ export async function raceTests(given: RaceOptions, listener: SuiteListener, int
   if (options.timeMs !== undefined) setTimeout(() => time.abort(), Math.min(options.timeMs, 2 ** 31 - 1)).unref();
   const agents = agentFiles();
   const { isIsolated, isReplay } = options;
-  const notes = (isIsolated ? [] : abandonedJournals(options.folder)).map((folder) =>
-    warning(
-      `an earlier run could not restore the files that it had changed; the file "journal" in ${folder} lists them and their copies`,
-    ),
-  );
+  const notes: string[] = [];
+  const unrestored = isIsolated ? [] : abandonedJournals(options.folder).map(unrestoredFiles);
   let runs = 0;
   const run = async (
     races: boolean,
@@ -106,11 +104,16 @@ export async function raceTests(given: RaceOptions, listener: SuiteListener, int
     tests,
     { first, plain, isCutShort },
   );
-  const { attempts } = outcome;
-  if (isKnown && attempts > 0) notes.push(...unmatchedNotes(first, plain));
+  const unmatched = isKnown && outcome.attempts > 0 ? unmatchedNames(first, plain) : [];
+  const observations = [...unrestored, ...outcome.observations, ...unmatched];
   const isInterrupted = interrupt?.aborted === true;
-  return { ...joinRuns([outcome]), notes: [...outcome.notes, ...notes], tests, problem, isInterrupted };
+  return { ...joinRuns([outcome]), notes: [...outcome.notes, ...notes], observations, tests, problem, isInterrupted };
 }
+
+const unrestoredFiles = (folder: string): Observation => ({
+  code: "unrestored-files",
+  text: `an earlier run could not restore the files that it had changed; the file "journal" in ${folder} lists them and their copies`,
+});
 
 const agentFiles = (): Order["agents"] => ({
   node: helperFile("race-agent"),
@@ -160,14 +163,12 @@ function withRoutesOf(plain: TestRunOutcome, outcome: TestRunOutcome): TestRunOu
   };
 }
 
-function unmatchedNotes({ unmatched: first }: TestRunOutcome, { unmatched: second }: TestRunOutcome): string[] {
+function unmatchedNames({ unmatched: first }: TestRunOutcome, { unmatched: second }: TestRunOutcome): Observation[] {
   const inBoth = (flag: "skip" | "ignore"): string[] => first[flag].filter((value) => second[flag].includes(value));
   return [
-    ...inBoth("skip").map((value) => warning(`--skip "${value}" matches no route; check its spelling, or remove it`)),
-    ...inBoth("ignore").map((value) =>
-      warning(`--ignore "${value}" matches no table, column or field that was compared; check its spelling, or remove it`),
-    ),
-  ];
+    ...inBoth("skip").map((value) => `--skip "${value}" matches no route`),
+    ...inBoth("ignore").map((value) => `--ignore "${value}" matches no table, column or field that was compared`),
+  ].map((text) => ({ code: "unmatched-name", text: `${text}; check its spelling, or remove it` }));
 }
 
 /** Whether each run also starts programs whose effects seedquake can neither block nor undo. These run at most twice. */

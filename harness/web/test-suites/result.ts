@@ -4,6 +4,8 @@ import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { Violation } from "../../check/checkers/violation.ts";
 import type { Coverage } from "../../check/coverage.ts";
 import type { Code } from "../../codes.ts";
+import type { Allowance } from "../../observations/allow.ts";
+import type { Observation } from "../../observations/observation.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import type { Severity } from "../races/checks/severity.ts";
 import type { Interleaving } from "../races/search/schedules.ts";
@@ -30,6 +32,8 @@ export interface SuiteOptions {
   /** Further environment variables. A value may hold placeholders such as {postgres.url}, {postgres.host} and {postgres.port}. */
   readonly variables: Readonly<Record<string, string>>;
   readonly settings: Pick<Settings, "skip" | "ignore" | "allow">;
+  /** The observations that --allow accepts. */
+  readonly allow?: readonly Allowance[] | undefined;
   /** No search begins or goes on after this time, in ms from the start. */
   readonly timeMs?: number | undefined;
   /** Stops at the first finding that fails, unless `known` has the `bailKeyOf` of each of its effects. */
@@ -93,6 +97,8 @@ export interface SuiteFinding {
   readonly wrongWrites?: string | undefined;
   /** Its `code` is the route that is to blame, and its `data` has the pattern, the rows and the remedy. */
   readonly violation: Violation;
+  /** For wrong data that --allow can accept. */
+  readonly code?: Observation["code"] | undefined;
   readonly race: SavedRace;
   /** The attempt that confirmed it. The requests are those of the workload `api`, without their headers. */
   readonly history: readonly RecordedOperation[];
@@ -124,6 +130,7 @@ export interface SuiteResult {
   /** Why the result cannot be a pass, as a sentence with the remedy. "set-up": the command could not be run as given. */
   readonly problem?: { readonly kind: "set-up" | "inconclusive"; readonly code: Code; readonly sentence: string } | undefined;
   readonly notes: readonly string[];
+  readonly observations: readonly Observation[];
   /** How many times requests were executed, serial orderings included. */
   readonly attempts: number;
   readonly isInterrupted: boolean;
@@ -133,7 +140,7 @@ export interface SuiteListener {
   /** What the commands print. */
   output(text: string): void;
   progress(state: { readonly tests: number; readonly attempts: number; readonly current?: string | undefined }): void;
-  /** A confirmed finding. A warning is not announced, even if later tests show that its table holds data. */
+  /** A confirmed finding. One that does not fail is not announced, even if later tests show that its table holds data. */
   finding(finding: SuiteFinding): void;
 }
 

@@ -8,6 +8,7 @@ const outcomeWith = (parts: object): TestRunOutcome =>
     dataTables: [],
     notes: [],
     failed: [],
+    observations: [],
     attempts: 0,
     otherStoresByRoute: {},
     coverage: { operations: [], pairs: [] },
@@ -27,11 +28,11 @@ it("lists a route as uncalled only if neither run has written through it", () =>
   expect([uncalled, findings.length]).toEqual([["POST /other"], 1]);
 });
 
-it("only warns of a race in a route that lacked one of its services", () => {
-  const { findings, notes, coverage } = withUnsealedRun(
+it("only lists a race in a route that lacked one of its services", () => {
+  const { findings, observations, coverage } = withUnsealedRun(
     sealed,
     outcomeWith({ otherStoresByRoute: { "POST /pay": ["locks:2379"] } }),
   );
   expect([findings, coverage.operations[0]!.status]).toEqual([[], "not-reached"]);
-  expect(notes[0]).toMatch(/^warning: POST \/pay has a race while locks:2379 is blocked/);
+  expect(observations[0]!.text).toMatch(/^POST \/pay has a race while locks:2379 is blocked/);
 });

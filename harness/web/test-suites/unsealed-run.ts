@@ -4,7 +4,8 @@
  */
 
 import { countOf } from "../../text/count.ts";
-import { notTested, warning } from "../../text/notes.ts";
+import { notTested } from "../../text/notes.ts";
+import { undecided } from "../races/checks/accepted.ts";
 import { joinRuns } from "./joined-runs.ts";
 import type { SealOutcome, TestRunOutcome } from "./order.ts";
 import type { Test } from "./protocol.ts";
@@ -66,12 +67,12 @@ export function withUnsealedRun(sealed: TestRunOutcome, unsealed: TestRunOutcome
   });
   const affected = sealed.failed.filter((test) => !unsealed.failed.some((other) => isSameTest(test, other)));
   const cause = `${blocked} was blocked${sealed.attempts > 0 ? " and attempts were made" : ""}`;
-  const notes = [
-    ...doubts.map(({ race, violation }) =>
-      warning(
-        `${race.route} has a race while ${lackedBy(race.route)} is blocked, which it otherwise uses: ${violation.sentence}`,
-      ),
+  const observations = doubts.map(({ race, violation }) =>
+    undecided(
+      `${race.route} has a race while ${lackedBy(race.route)} is blocked, which it otherwise uses: ${violation.sentence}`,
     ),
+  );
+  const notes = [
     `the tests ran twice: first with ${blocked} blocked, so that no attempt could have an effect there, and then with their own effects`,
     ...(affected.length === 0
       ? []
@@ -87,6 +88,7 @@ export function withUnsealedRun(sealed: TestRunOutcome, unsealed: TestRunOutcome
   return {
     ...unsealed,
     ...joined,
+    observations: [...joined.observations, ...observations],
     testsWithRequests: sealed.testsWithRequests,
     coverage: { ...joined.coverage, operations },
     notes: [...new Set([...sealed.notes, ...unsealed.notes, ...notes])],

@@ -16,11 +16,12 @@ import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { callOf, executionOf, isScheduled } from "../runner/sequence.ts";
 import { type SearchResult, searchOf } from "../search/search.ts";
 import { ranksFindings, type Settings } from "../settings.ts";
-import { describeAccepted } from "./accepted.ts";
-import { describeTolerated, explanationOf } from "./explanation.ts";
+import { undecidedFindings } from "./accepted.ts";
+import { type Explanation, explanationOf } from "./explanation.ts";
 import { type Observed, observe, withoutExempt } from "./observed.ts";
 import { SerialChecker } from "./serial-checker.ts";
 import { impactOf, severityOf } from "./severity.ts";
+import { judgeTolerated } from "./tolerated.ts";
 import { asIfSerialName, describeVerdict, violationOf } from "./verdicts.ts";
 
 export const asIfSerial: Checker = {
@@ -34,19 +35,16 @@ export const asIfSerial: Checker = {
         sentence: "as-if-serial needs the app, and cannot judge a history alone",
       };
     const search = reruns.isDrawn ? searchOf(reruns) : undefined;
-    const about = { notes: search?.notes ?? [], ...(search && { coverage: search.coverage, unreached: search.unreached }) };
-    if (search !== undefined && reruns.operations.length === 0) {
-      const [why, ...notes] = search.notes;
-      return {
-        ...about,
-        verdict: "unknown",
-        code: "not-answered",
-        sentence: `no request that changes something succeeded${why === undefined ? "" : `; ${withoutLevel(why)}`}`,
-        notes,
-      };
-    }
+    if (search !== undefined && reruns.operations.length === 0) return withoutRequests(search);
+    const about = aboutSearch(search);
+    const withSearch = (finding: Finding): Finding => ({
+      ...about,
+      ...finding,
+      notes: [...about.notes, ...(finding.notes ?? [])],
+      observations: [...about.observations, ...(finding.observations ?? [])],
+    });
     const hazard = judgeHazard(recording, reruns);
-    if (hazard !== undefined) return { ...about, ...hazard, notes: [...about.notes, ...(hazard.notes ?? [])] };
+    if (hazard !== undefined) return withSearch(hazard);
     // Other checkers report unfinished runs.
     if (recording.settled === undefined || recording.settled.waitingClients.length > 0) return { ...about, verdict: "valid" };
     const ran = recording.readings?.jobs?.names ?? [];
@@ -61,24 +59,62 @@ export const asIfSerial: Checker = {
     const { finding, core } = reruns.keep(key, () => judgeRun(recording, reruns, search));
     const places = core.map((id) => recording.history.findIndex((one) => one.id === id)).filter((place) => place >= 0);
     return {
-      ...about,
-      ...finding,
-      notes: [...about.notes, ...(finding.notes ?? [])],
+      ...withSearch(finding),
       ...(places.length > 0 && { evidence: () => ({ culprit: places.at(-1)!, core: places }) }),
     };
   },
 };
 
+function aboutSearch(search: SearchResult | undefined) {
+  const { notes = [], observations = [] } = search ?? {};
+  return { notes, observations, ...(search && { coverage: search.coverage, unreached: search.unreached }) };
+}
+
+/** The first reason that the search knows becomes part of the sentence. */
+function withoutRequests(search: SearchResult): Finding {
+  const unsent = search.unreached.length === 0 ? search.observations.find(({ code }) => code === "unsent-requests") : undefined;
+  const [why, ...notes] = unsent === undefined ? search.notes : [unsent.text, ...search.notes];
+  return {
+    ...aboutSearch(search),
+    verdict: "unknown",
+    code: "not-answered",
+    sentence: `no request that changes something succeeded${why === undefined ? "" : `; ${withoutLevel(why)}`}`,
+    notes,
+    observations: search.observations.filter((one) => one !== unsent),
+  };
+}
+
 export function observedIn(recording: Recording, reruns: Reruns): Observed {
   return observe(reruns.operations, executionOf(recording, reruns.firstFaultUs(recording)));
 }
 
-/** `core`: the ids in the history of the operations that show a violation. */
-function judgeRun(
-  recording: Recording,
-  reruns: Reruns,
-  search: SearchResult | undefined,
-): { readonly finding: Finding; readonly core: readonly string[] } {
+interface Judged {
+  readonly finding: Finding;
+  /** The ids in the history of the operations that show a violation. */
+  readonly core: readonly string[];
+}
+
+type Remarks = Required<Pick<Finding, "notes" | "observations">>;
+
+function violated(observed: Observed, explanation: Explanation, remarks: Remarks): Judged {
+  const { causes, witness } = explanation;
+  const core = [...causes.filter((one) => one !== witness), ...(witness === undefined ? [] : [witness])];
+  return {
+    finding: { verdict: "invalid", violation: violationOf(observed, explanation), ...remarks },
+    core: core.map(({ operation }) => operation.id),
+  };
+}
+
+/** What is not compared, by the rules of the search and by those that this run has added. */
+function remarksOnValues(search: SearchResult | undefined, evidence: GeneratedValues): Remarks {
+  const known = new Set(search?.rules.map(([place]) => place));
+  const all = [search?.rules, [...evidence.rules].filter(([place]) => !known.has(place))].map(
+    (rules) => new GeneratedValues(rules),
+  );
+  return { notes: all.flatMap((values) => values.notes()), observations: all.flatMap((values) => values.observations()) };
+}
+
+function judgeRun(recording: Recording, reruns: Reruns, search: SearchResult | undefined): Judged {
   const settings = reruns.settings as Settings;
   const { operations } = reruns;
   // A finding is checked without what the search has learned, as its replay will be.
@@ -93,45 +129,33 @@ function judgeRun(
       return withoutExempt(observe(operations, execution), settings);
     }),
   );
-  const known = new Set(search?.rules.map(([place]) => place));
-  const notes = [
-    ...new GeneratedValues(search?.rules).notes(),
-    ...new GeneratedValues([...evidence.rules].filter(([place]) => !known.has(place))).notes(),
-  ];
-  if (verdict.kind === "explained")
-    return {
-      finding: { verdict: "valid", notes: [...notes, ...verdict.by.tolerated.map((one) => describeTolerated(observed, one))] },
-      core: [],
-    };
-  // Jobs run freely here, and the serial orderings do not put them at every place where they may have run.
-  if (verdict.kind === "violated" && verdict.dependsOnJobs === true && !isScheduled(operations)) {
-    const note = notTested("the outcome of some runs with random timing, because it depends on when background work runs");
-    return { finding: { verdict: "valid", notes: [...notes, note] }, core: [] };
+  const remarks = remarksOnValues(search, evidence);
+  const adding = ({ notes = [], observations = [] }: Partial<Remarks>): Remarks => ({
+    notes: [...remarks.notes, ...notes],
+    observations: [...remarks.observations, ...observations],
+  });
+  const passed = (more: Partial<Remarks>): Judged => ({ finding: { verdict: "valid", ...adding(more) }, core: [] });
+  const tableRoles = search?.tableRoles ?? {};
+  if (verdict.kind === "explained") {
+    const { failure, ...more } = runner.run(judgeTolerated(observed, verdict.by.tolerated, checker, { tableRoles }));
+    if (failure === undefined) return passed(more);
+    return violated(observed, failure.explanation, adding({ observations: [{ ...failure.observation, hasDecided: true }] }));
   }
+  // Jobs run freely here, and the serial orderings do not put them at every place where they may have run.
+  if (verdict.kind === "violated" && verdict.dependsOnJobs === true && !isScheduled(operations))
+    return passed({
+      notes: [notTested("the outcome of some runs with random timing, because it depends on when background work runs")],
+    });
   const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
   if (explanation === undefined) {
     const code = verdict.kind === "too-many-orderings" ? "too-hard-to-check" : "differs-from-itself";
-    return { finding: { verdict: "unknown", code, sentence: describeVerdict(verdict), notes }, core: [] };
+    return { finding: { verdict: "unknown", code, sentence: describeVerdict(verdict), ...remarks }, core: [] };
   }
   if (verdict.kind === "violated" && ranksFindings(settings)) {
     const impact = runner.run(impactOf(observed, verdict.attempts, checker));
-    const severity = severityOf(impact, search?.tableRoles ?? {});
-    if (severity !== "wrong-data" && settings.allow!.includes(severity)) {
-      // The search warns once for each table or operation, but a run with random timing may find another.
-      const isKnown = (table: string): boolean => search?.warnedTables.includes(table) === true;
-      const finding = {
-        f: explanation.code,
-        sentence: explanation.sentence,
-        impact: { severity, tables: impact.tables.filter((table) => !isKnown(table)) },
-      };
-      const warnings = describeAccepted([finding]).filter((note) => search?.notes.includes(note) !== true);
-      return { finding: { verdict: "valid", notes: [...notes, ...warnings] }, core: [] };
-    }
+    const severity = severityOf(impact, tableRoles);
+    if (severity !== "wrong-data" && settings.allow!.includes(severity))
+      return passed({ observations: undecidedFindings([{ f: explanation.code, sentence: explanation.sentence, impact }]) });
   }
-  const { causes, witness } = explanation;
-  const core = [...causes.filter((one) => one !== witness), ...(witness === undefined ? [] : [witness])];
-  return {
-    finding: { verdict: "invalid", violation: violationOf(observed, explanation), notes },
-    core: core.map(({ operation }) => operation.id),
-  };
+  return violated(observed, explanation, remarks);
 }

@@ -3,10 +3,8 @@
 import { countOf } from "../../../text/count.ts";
 import { cut, formatData } from "../../../text/data.ts";
 import { listWords } from "../../../text/lists.ts";
-import { warning } from "../../../text/notes.ts";
 import { type Call, describeCall, isRecord, isSuccess, nameOf } from "../call.ts";
 import { type Difference, placeOf } from "../compare/generated-values.ts";
-import { awaitsRetry, type Tolerated } from "./match.ts";
 import { hasFault, type Observed, type ObservedRequest, overlaps } from "./observed.ts";
 import { type Pattern, patternOf } from "./patterns.ts";
 import { remedyAfterFault, remedyForGap, remedyOf } from "./remedies.ts";
@@ -71,7 +69,7 @@ function valueText(difference: Difference, side: "found" | "expected", isNamed =
 }
 
 /** "both requests POST /users {name: ann} got 201", "PUT /a got 200 and DELETE /a got 204 at the same time". */
-function describeOverlap(group: readonly ObservedRequest[]): string {
+export function describeOverlap(group: readonly ObservedRequest[]): string {
   const [first] = group as [ObservedRequest];
   const jobs = group.filter(({ call }) => call.job !== undefined);
   if (jobs.length === group.length) return `${listWords(jobs.map(describeRequest))} ran at the same time`;
@@ -127,7 +125,7 @@ export function describeDifference(
 }
 
 /** The requests that are to blame: a group that overlapped, or else one that a fault met. Among several, those that touched what differs. */
-function causesOf(
+export function causesOf(
   observed: Observed,
   differences: readonly Difference[],
   witness: ObservedRequest | undefined,
@@ -257,35 +255,4 @@ export function describeUnsteady(difference: Difference): string {
       : `write ignore: [${field === "" ? JSON.stringify(source) : field}]`;
   const values = `${valueText(difference, "found", false)}, ${valueText(difference, "expected", false)}`;
   return `${what} of ${nameOf(source)} differs between two runs of the same requests in the same order (${values}), so no ordering can be ruled out; if that is intended, ${todo}`;
-}
-
-/** The note about a difference that a correct app may have too. Where it may also be a bug, the note is a warning that names the routes. */
-export function describeTolerated(observed: Observed, difference: Tolerated): string {
-  const { rule, source, kind, found, expected } = difference;
-  const routesOf = (requests: readonly ObservedRequest[]): string =>
-    listWords([...new Set(requests.map(({ call }) => nameOf(call.f)))].sort());
-  const routes = routesOf(causesOf(observed, [difference], undefined)) || "the requests";
-  const how = kind !== "length" ? "had other contents" : found > expected ? "was made more often" : "was made less often";
-  switch (rule) {
-    case "possible-id":
-      return warning(
-        `after ${routes}, ${placeOf(difference)} has other values than in a serial ordering. That is harmless if they are ids from a counter, but not if they are counts or amounts`,
-      );
-    case "outbox-attempts":
-      return `after a fault, ${source} recorded further attempts; it is judged by the effects of the work that it queues`;
-    case "left-by-refusal": {
-      const refused = routesOf(observed.requests.filter(({ category }) => category === "refused"));
-      return warning(`${refused} was refused because of a conflict, but left data in ${source}; that is not judged`);
-    }
-    case "compensated-call":
-      return warning(
-        `in a race of ${routes}, the call ${source} ${how} than in any serial ordering, apparently as part of a compensation; that is not judged`,
-      );
-    case "call-after-fault":
-      if (awaitsRetry(observed, difference))
-        return `an interrupted request had already made the call ${source}, with an idempotency key; the client must retry to complete it`;
-      return warning(
-        `after a fault, the call ${source} ${how} than without it, for ${routes}; write side-effects: exactly-once to make that a violation`,
-      );
-  }
 }

@@ -207,7 +207,7 @@ export class SerialChecker {
         attempt = attemptOf(attempt);
       }
       if (attempt.differences.length === 0 && serial.stop === undefined) {
-        if (!attempt.tolerated.some(({ rule }) => rule === "possible-id"))
+        if (!attempt.tolerated.some(({ rule }) => rule === "possible-id" || rule === "left-by-refusal"))
           return { explanation: attempt, attempts: [], isOpen: false };
         maxTried = Math.min(maxTried, tried.length + maxAfterDoubt);
       }

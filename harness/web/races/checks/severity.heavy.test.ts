@@ -3,7 +3,7 @@ import { inSimulation } from "../../../check/checkers/instruments.ts";
 import type { Call } from "../call.ts";
 import type { Difference } from "../compare/generated-values.ts";
 import { archive, attempt, change, claim, invitation, type Model, race, step, transition } from "../testing/model-race.ts";
-import { describeAccepted } from "./accepted.ts";
+import { undecidedFindings } from "./accepted.ts";
 import { isSameCause, wrongWritesOf } from "./causes.ts";
 import { severityOf } from "./severity.ts";
 import { type TableRoles, tableRolesOf } from "./table-roles.ts";
@@ -42,12 +42,14 @@ describe("the severity of a race", () => {
     expect(race(spend({ f: "POST /logout", url: "/logout", body }, {})).severity).toBe("status-differences");
   });
 
-  it("fails unless `allow` lists it, and is then a warning with the line that hides it", () => {
+  it("fails unless `allow` lists it, and is then listed with the line that hides it", () => {
     expect(race(archive("audit")).status).toBe("failed");
     expect(race(archive("payments"), ["extra-rows"]).status).toBe("failed");
     const { status, findings } = race(archive("audit"), ["extra-rows"]);
     expect([status, findings.all]).toEqual(["held", []]);
-    expect(describeAccepted(findings.accepted)).toEqual([expect.stringMatching(/extra row in audit .* ignore: \["audit"\]/)]);
+    expect(undecidedFindings(findings.accepted).map(({ text }) => text)).toEqual([
+      expect.stringMatching(/extra row .* in audit .* ignore: \["audit"\]/),
+    ]);
   });
 });
 
@@ -131,10 +133,12 @@ describe("the role of a table", () => {
   });
 });
 
-it("names every route whose statuses differ in a warning of its own", () => {
+it("names every route whose statuses differ in a line of its own", () => {
   const routes = ["a", "b", "c", "d", "e"].map((name) => `POST /${name}`);
   const findings = routes.map((f) => ({ f, sentence: "", impact: { severity: "status-differences", tables: [] } as const }));
-  expect(describeAccepted(findings)).toEqual(routes.map((f) => expect.stringMatching(new RegExp(`^warning: .*${f},`))));
+  expect(undecidedFindings(findings).map(({ text }) => text)).toEqual(
+    routes.map((f) => expect.stringMatching(new RegExp(`race of ${f} does harm`))),
+  );
 });
 
 describe("a race in a test suite", () => {
@@ -143,7 +147,7 @@ describe("a race in a test suite", () => {
     return [severityOf(impact, roles), ...effects!.names, ...effects!.appendedTables];
   }
 
-  it("is a warning for an appended row, unless that holds an amount, its table was read first, or a write changes that table", () => {
+  it("is undecided for an appended row, unless that holds an amount, its table was read first, or a write changes that table", () => {
     const checked = transition({});
     checked.steps.unshift(step("SELECT", ["entries"]));
     expect(judge(transition({}), { entries: "consulted" })).toEqual(["extra-rows", "entries"]);

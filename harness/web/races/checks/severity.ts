@@ -153,7 +153,7 @@ const requestsBefore = ({ requests }: Observed, request: ObservedRequest): Obser
   requests.filter(({ operation }) => operation.returnedAtUs <= request.operation.invokedAtUs);
 
 /** What the request writes by itself, after those that ended before it began. Undefined if that could not be observed. */
-function* writeOf(
+export function* writeOf(
   observed: Observed,
   request: ObservedRequest,
   checker: SerialChecker,

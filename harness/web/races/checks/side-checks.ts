@@ -3,6 +3,8 @@
 import { type Checker, type Finding, valid } from "../../../check/checkers/checker.ts";
 import type { RecordedOperation, Recording } from "../../../check/checkers/recording.ts";
 import type { Reruns } from "../../../check/checkers/reruns.ts";
+import { classOf } from "../../../observations/allow.ts";
+import type { Observation } from "../../../observations/observation.ts";
 import { cut, formatData } from "../../../text/data.ts";
 import {
   type Call,
@@ -21,12 +23,18 @@ import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { type RequestSequence, responseOf, responseTo } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
+import { serverErrorOf } from "./accepted.ts";
 import { asIfSerial, observedIn } from "./as-if-serial.ts";
 import { type ObservedRequest, overlaps, serialSequence } from "./observed.ts";
 import { isDeadlock } from "./severity.ts";
 
 type Found =
-  | { readonly sentence: string; readonly operations: readonly RecordedOperation[]; readonly remedy?: string }
+  | {
+      readonly sentence: string;
+      readonly operations: readonly RecordedOperation[];
+      readonly remedy?: string;
+      readonly observation?: Observation;
+    }
   | undefined;
 
 /** The last of the operations that `find` returns is the one whose response is wrong. Without `allowedAs`, `find` applies `allow` itself. */
@@ -34,7 +42,7 @@ export function sideCheck(
   name: string,
   demands: string,
   allowedAs: NonNullable<Settings["allow"]>[number] | undefined,
-  find: (recording: Recording, reruns: Reruns) => Found | { readonly notes: readonly string[] },
+  find: (recording: Recording, reruns: Reruns) => Found | Pick<Finding, "notes" | "observations">,
 ): Checker {
   const judge = (recording: Recording, reruns?: Reruns): Finding => {
     const found =
@@ -42,7 +50,7 @@ export function sideCheck(
         ? undefined
         : find(recording, reruns);
     if (found === undefined) return valid;
-    if ("notes" in found) return { verdict: "valid", notes: found.notes };
+    if (!("sentence" in found)) return { verdict: "valid", ...found };
     const { input, returnedAtUs } = found.operations.at(-1)!;
     const core = found.operations.map((operation) => recording.history.indexOf(operation));
     return {
@@ -55,6 +63,7 @@ export function sideCheck(
         atUs: returnedAtUs,
         ...(found.remedy !== undefined && { data: { remedy: found.remedy } }),
       },
+      ...(found.observation && { observations: [{ ...found.observation, hasDecided: true }] }),
       evidence: () => ({ core, culprit: core.at(-1)! }),
     };
   };
@@ -74,15 +83,23 @@ export const noServerErrors = sideCheck(
     const hasDeadlocked = ({ id }: RecordedOperation): boolean =>
       recording.readings?.activities.get(id)?.steps.some(isDeadlock) === true;
     const { execution, requests } = observedIn(recording, reruns);
-    const failed = recording.history.find(
-      (one) => one.returnedAtUs < execution.firstFaultUs && isServerError(responseOf(one)) && (!isAllowed || hasDeadlocked(one)),
+    const whatOf = (one: RecordedOperation): string => `${describeRequest(one)} got ${describeResponse(responseOf(one)!, 80)}`;
+    const observationOf = (one: RecordedOperation): Observation => serverErrorOf(one.input.f, whatOf(one));
+    const errors = recording.history.filter((one) => one.returnedAtUs < execution.firstFaultUs && isServerError(responseOf(one)));
+    const failed = errors.find(
+      (one) => hasDeadlocked(one) || (!isAllowed && classOf(observationOf(one), reruns.allow) !== "allowed"),
     );
-    if (failed === undefined) return undefined;
-    const what = `${describeRequest(failed)} got ${describeResponse(responseOf(failed)!, 80)}`;
+    if (failed === undefined) return isAllowed || errors.length === 0 ? undefined : { observations: errors.map(observationOf) };
+    const what = whatOf(failed);
+    const accepting = hasDeadlocked(failed) ? {} : { observation: observationOf(failed) };
     const observedRequest = requests.find(({ operation }) => operation === failed);
     const beside = observedRequest === undefined ? [] : requests.filter((other) => overlaps(observedRequest, other));
     if (beside.length === 0)
-      return { sentence: `${what}, although there was no fault and no other request in progress`, operations: [failed] };
+      return {
+        sentence: `${what}, although there was no fault and no other request in progress`,
+        operations: [failed],
+        ...accepting,
+      };
     const before = requests.filter(
       (one) => one !== observedRequest && !beside.includes(one) && one.fromUs < observedRequest!.fromUs,
     );
@@ -108,7 +125,7 @@ export const noServerErrors = sideCheck(
     const how = failsAfter([partner])
       ? `after ${name}, also when they are sent one at a time`
       : `while ${name} was in progress, although there was no fault`;
-    return { sentence: `${what} ${how}`, operations: [partner.operation, failed] };
+    return { sentence: `${what} ${how}`, operations: [partner.operation, failed], ...accepting };
   },
 );
 

@@ -6,7 +6,7 @@
 export interface VerdictRule {
   /** What the rule accepts or rejects, and why. */
   readonly reason: string;
-  /** An example that does not fail a run, although it may give a warning. */
+  /** An example that does not fail a run, although it may be listed under `not tested`. */
   readonly passes: string;
   /** A similar example that fails. */
   readonly fails: string;
@@ -20,7 +20,7 @@ export const verdictRules = {
   },
   "recurring-word": {
     reason:
-      "A text of letters is generated only if it is new in each of four repetitions, since an outcome would recur. One that recurs by chance gives a warning",
+      "A text of letters is generated only if it is new in each of four repetitions, since an outcome would recur. One that recurs by chance is listed",
     passes: "a token of letters differs",
     fails: '"paid" stands in place of "declined", which no repetition changes',
   },
@@ -72,12 +72,12 @@ export const verdictRules = {
   },
   "possible-id": {
     reason:
-      "A single number that the mapping explains gives a warning if an id was skipped, if a later write sent that id, or if it stands beside a list of those ids and is not their count",
+      "A single number that the mapping explains is listed if an id was skipped, if a later write sent that id, or if it stands beside a list of those ids and is not their count",
     passes: "the latest id is 2, after a refused request used up 1",
     fails: "it is 3, which no request got",
   },
   "exchanged-values": {
-    reason: "Items of a list that have exchanged distinct values give a warning, since those may be ids that no response shows",
+    reason: "Items of a list that have exchanged distinct values are only listed, since those may be ids that no response shows",
     passes: "two items have the numbers 2 and 1",
     fails: "both have the number 1",
   },
@@ -112,17 +112,18 @@ export const verdictRules = {
     fails: "they get 204 in place of 204 and 403",
   },
   "left-by-refusal": {
-    reason: "No serial ordering shows what a temporary refusal leaves behind, so rows that it adds give a warning",
+    reason:
+      "No serial ordering shows what a temporary refusal leaves behind, so a row that it adds fails only if the request also writes that table when it succeeds",
     passes: "the refused request logs its conflict",
     fails: "it changes a balance",
   },
   "compensated-call": {
-    reason: "A failed request may undo its outgoing call with one that no serial ordering makes. That gives a warning",
+    reason: "A failed request may undo its outgoing call with one that no serial ordering makes. That is only listed",
     passes: "a second charge and a refund",
     fails: "a second charge alone",
   },
   "call-after-fault": {
-    reason: "An outgoing call cannot be atomic with a commit, so after a fault a missing or repeated call gives a warning",
+    reason: "An outgoing call cannot be atomic with a commit, so after a fault a missing or repeated call is only listed",
     passes: "a mail is missing after a kill",
     fails: "the same with `side-effects: exactly-once`",
   },

@@ -3,7 +3,7 @@
  * random numbers. Neither the name of a field nor the form of a value decides that. Rule: generated-value.
  */
 
-import { warning } from "../../../text/notes.ts";
+import type { Observation } from "../../../observations/observation.ts";
 import { type Call, isRead, isSuccess, outcomeClassOf } from "../call.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
@@ -318,16 +318,16 @@ export class GeneratedValues {
     };
     const placesWith = (test: (rule: Rule) => boolean): string[] =>
       [...this.rules].filter(([, rule]) => test(rule)).map(([place]) => place);
-    const choices = placesWith(({ isChoice }) => isChoice === true);
-    const notes = strictness.flatMap((kind) => {
+    return strictness.flatMap((kind) => {
       const places = placesWith((rule) => rule.kind === kind && rule.isChoice !== true);
       return places.length === 0 || texts[kind] === undefined ? [] : [`${texts[kind]}: ${listPlaces(places)}`];
     });
-    if (choices.length === 0) return notes;
-    return [
-      warning(`${listPlaces(choices)} has a word that the app picks by chance, so a race that shows only there is missed`),
-      ...notes,
-    ];
+  }
+
+  observations(): Observation[] {
+    const choices = [...this.rules].filter(([, { isChoice }]) => isChoice === true).map(([place]) => place);
+    const text = `a race that shows only in ${listPlaces(choices)}, which has a word that the app picks by chance`;
+    return choices.length === 0 ? [] : [{ code: "uncompared-word", text, times: 0 }];
   }
 }
 

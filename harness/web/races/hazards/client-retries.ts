@@ -44,7 +44,7 @@ export const isRetryPlan = (plan: RacePlan): boolean =>
 const isRetried = (response: ApiResponse | undefined): boolean =>
   response === undefined || response.status >= 500 || response.hasErrors === true || [408, 429].includes(response.status);
 
-/** `single`: a plan with one request under test. Tries the disturbances until one repeats an effect. */
+/** `single`: a plan with one request under test. Tries the disturbances until one shows a violation. */
 export function* searchRetries(
   runner: AppRunner,
   findings: Findings,
@@ -107,20 +107,35 @@ export function* judgeRetry({ settings, can }: AppRunner, plan: RacePlan, execut
     if (!isOwn && can.controlTime && countIn(yield* execute(sequence, { pace: "long-wait" }), endpoint) > expected) continue;
     // Such a call to the same service may undo the first, as voiding a charge does. Only the user knows.
     const compensation = unusual.find((other) => hostOf(other) === hostOf(endpoint));
-    if (compensation === undefined) return repeatedEffect(settings, problemOf(plan, execution, { endpoint, found, expected }));
+    if (compensation === undefined) {
+      const isByApp = !plan.some((one) => callOf(one).retryOf !== undefined) || call.job !== undefined;
+      return repeatedEffect(settings, problemOf(plan, execution, { endpoint, found, expected }), { endpoint, isByApp });
+    }
     doubt = `${endpoint} got ${countOf(found, "call")} instead of ${expected}, and ${compensation} may have undone one; if it does not, list it under \`ignore\``;
   }
   return doubt && noVerdict(doubt);
 }
 
-/** A violation under `side-effects: exactly-once`, and otherwise a warning. */
-export function repeatedEffect({ "side-effects": sideEffects }: Settings, problem: Omit<Problem, "kind">): Problem {
-  return {
-    ...problem,
-    kind: sideEffects === "exactly-once" ? "wrong-data" : "warning",
-    sentence: `repeated side effect: ${problem.sentence}`,
-    remedy: sideEffects !== undefined ? problem.remedy : "write side-effects: exactly-once to make that a violation",
-  };
+/**
+ * Unless `side-effects` decides, it is a violation if the app itself has repeated the call. A client that sends a request twice must
+ * expect two effects.
+ */
+export function repeatedEffect(
+  { "side-effects": sideEffects }: Settings,
+  repetition: Omit<Problem, "kind">,
+  { endpoint, isByApp }: { readonly endpoint: string; readonly isByApp: boolean },
+): Problem {
+  const problem = { ...repetition, kind: "wrong-data", sentence: `repeated side effect: ${repetition.sentence}` } as const;
+  if (sideEffects === "exactly-once") return problem;
+  const [route, example] = [nameOf(problem.causes[0]!.op.f), repetition.sentence];
+  if (isByApp && sideEffects === undefined)
+    return {
+      ...problem,
+      observation: { code: "repeated-call", place: endpoint, text: `${route} repeats its call to ${endpoint}`, example },
+    };
+  const remedy = sideEffects === undefined ? "write side-effects: exactly-once to make that a violation" : problem.remedy;
+  const text = `whether ${route} may repeat its call to ${endpoint}; ${remedy}`;
+  return { ...problem, observation: { code: "best-effort-call", text, example, isFirst: true } };
 }
 
 function problemOf(

@@ -5,7 +5,9 @@
 
 import type { Violation } from "../../../check/checkers/checker.ts";
 import type { PlannedOperation } from "../../../check/checkers/reruns.ts";
-import { notTested, warning } from "../../../text/notes.ts";
+import { classOf } from "../../../observations/allow.ts";
+import type { Observation } from "../../../observations/observation.ts";
+import { notTested } from "../../../text/notes.ts";
 import { type Call, describeCall } from "../call.ts";
 import { endOf } from "../checks/observed.ts";
 import { wrongData } from "../checks/severity.ts";
@@ -16,13 +18,14 @@ import type { RacePlan } from "../search/candidates.ts";
 import type { Findings } from "../search/findings.ts";
 
 export interface Problem {
-  /** "warning" does not fail the scenario. */
-  readonly kind: "wrong-data" | "no-response" | "warning";
+  readonly kind: "wrong-data" | "no-response";
   readonly sentence: string;
   /** The operations that are to blame. The last one names the finding. */
   readonly causes: readonly PlannedOperation[];
   readonly rows?: readonly string[];
   readonly remedy: string;
+  /** With it, the table of observations decides whether the problem is a violation. */
+  readonly observation?: Observation;
 }
 
 /** Undefined if the execution is correct. A string says why there is no verdict. */
@@ -58,26 +61,25 @@ export function violationOfProblem({ sentence, causes, rows = [], remedy }: Prob
   };
 }
 
-/** The note for a judgement that does not fail the scenario. */
-export const noteOf = (judgement: Problem | string): string =>
-  typeof judgement === "string" ? notTested(judgement) : warning(`${judgement.sentence}; ${judgement.remedy}`);
-
-/** Records the judgement of an execution that began with a fresh start. Returns whether it is a problem. */
-export function report(findings: Findings, judgement: Judgement, plan: RacePlan, execution: Execution): boolean {
-  if (judgement === undefined) return false;
-  if (typeof judgement === "string" || judgement.kind === "warning") findings.warnings.add(noteOf(judgement));
-  else {
-    const { kind, sentence, causes } = judgement;
-    findings.add(
-      { kind, f: callOf(causes.at(-1)!).f, sentence, plan, impact: wrongData },
-      violationOfProblem(judgement, execution),
-      execution,
-    );
-  }
-  return typeof judgement !== "string";
+export function isViolation({ observation }: Problem, allow: AppRunner["allow"]): boolean {
+  return observation === undefined || classOf(observation, allow) === "failure";
 }
 
-/** Judges an execution, and confirms a violation from a fresh start. Returns whether a problem was reported. */
+/** Records the judgement of an execution that began with a fresh start. Returns whether it is a violation. */
+export function report(findings: Findings, judgement: Judgement, plan: RacePlan, execution: Execution): boolean {
+  if (typeof judgement === "string") findings.notes.add(notTested(judgement));
+  if (typeof judgement !== "object") return false;
+  const { kind, sentence, causes, observation } = judgement;
+  if (!isViolation(judgement, findings.allow)) {
+    findings.observe(observation!);
+    return false;
+  }
+  const finding = { kind, f: callOf(causes.at(-1)!).f, sentence, plan, impact: wrongData, observation };
+  findings.add(finding, violationOfProblem(judgement, execution), execution);
+  return true;
+}
+
+/** Judges an execution, and confirms a violation from a fresh start. Returns whether one was reported. */
 export function* examine(
   runner: AppRunner,
   findings: Findings,
@@ -86,11 +88,11 @@ export function* examine(
   execution: Execution,
 ): Experiment<boolean> {
   const first = yield* judge(runner, plan, execution);
-  if (typeof first !== "object" || first.kind === "warning") return report(findings, first, plan, execution);
+  if (typeof first !== "object" || !isViolation(first, runner.allow)) return report(findings, first, plan, execution);
   runner.isConfirming = true;
   const fresh = yield* execute(sequenceOf(plan), { bootSeed: 3 });
   const again = yield* judge(runner, plan, fresh);
   runner.isConfirming = false;
-  if (again === undefined) findings.warnings.add(warning(`seen once, and not again after a fresh start: ${first.sentence}`));
+  if (typeof again !== "object") findings.addUnconfirmed(callOf(first.causes.at(-1)!).f, first.sentence);
   return report(findings, again, plan, fresh);
 }

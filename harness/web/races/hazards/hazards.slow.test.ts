@@ -102,14 +102,34 @@ const paying = (key: string, settings: string): SmallApp => ({
   settings: `budget: 10, also: [retries], ${settings}`,
 });
 
-it("reports a retry with a new idempotency key: as a warning, or as a violation under exactly-once", async () => {
+it("reports a retry with a new idempotency key: as a gap, or as a violation under exactly-once", async () => {
   const sentence =
     "repeated side effect: POST /orders/1/pay got 500 after an outgoing call timed out, and the client retried; POST pay.example/charges got 2 calls instead of 1, with the idempotency keys";
   expect(await findings(paying("crypto.randomUUID()", "side-effects: exactly-once"))).toEqual([
     expect.stringContaining(sentence),
   ]);
   const { verdict, notes } = await run(paying("crypto.randomUUID()", ""));
-  expect([verdict, notes]).toEqual(["as expected", expect.arrayContaining([expect.stringContaining(`warning: ${sentence}`)])]);
+  expect([verdict, notes]).toEqual([
+    "as expected",
+    expect.arrayContaining([expect.stringMatching(/^not tested: whether POST .* may repeat its call .* the client retried/)]),
+  ]);
+});
+
+it("fails an app that retries a call by itself, unless the key stays the same or the scenario accepts that", async () => {
+  const retrying = (headers: string, settings = ""): SmallApp => ({
+    ...shopThatPays(`if (await get("UPDATE orders SET status = 'paid' WHERE id = ? AND status = 'open' RETURNING id", id)) {
+      const charge = () => Promise.race([post("/charges", ${headers}), sleep(500)]).catch(() => {});
+      (await charge()) ?? (await charge());
+    }`),
+    settings: `budget: 10, also: [retries], ${settings}`,
+  });
+  const { verdict, failures, notes } = await run(retrying("{}"));
+  expect([verdict, failures[0]?.violation.sentence]).toEqual(["violation", expect.stringContaining("and the app retried")]);
+  const line = notes!.find((note) => note.startsWith("to accept"))!.replace(/^.*scenario: /, "");
+  expect(line).toMatch(/^allow: .*repeated-call, at: "?POST pay.example\/charges/);
+  await findings({ ...retrying("{}"), scenario: line }, 0);
+  await findings(retrying("{}", "side-effects: best-effort"), 0);
+  await findings(retrying('{ "idempotency-key": id }'), 0);
 });
 
 it("accepts a key that stays the same, also when the process is killed", async () => {

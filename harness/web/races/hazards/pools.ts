@@ -41,7 +41,7 @@ export function* searchPool(runner: AppRunner, findings: Findings, single: RaceP
   const { id, op } = subjectOf(single);
   const burstOf = (copies: number): RacePlan => withSubject(withoutFinalReads(single), { copies });
   const skip = (why: string): void =>
-    void findings.warnings.add(notTested(`whether ${nameOf(op.f)} can exhaust its pool, because ${why}`));
+    void findings.notes.add(notTested(`whether ${nameOf(op.f)} can exhaust its pool, because ${why}`));
   for (const copies of burstSizes) {
     const execution = yield* execute(sequenceOf(burstOf(copies)));
     if (execution.stop !== undefined) return skip(`${copies} at once ended the run: ${execution.stop.sentence}`);

@@ -6,8 +6,9 @@ import type { Reruns } from "../../../check/checkers/reruns.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { callOf, executionOf, isScheduled } from "../runner/sequence.ts";
 import { isRetryPlan, judgeRetry } from "./client-retries.ts";
-import { type Judge, noteOf, violationOfProblem } from "./hazard.ts";
+import { isViolation, type Judge, violationOfProblem } from "./hazard.ts";
 import { judgeBurst } from "./pools.ts";
+import { isSkewPlan, judgeSkew } from "./read-skew.ts";
 import { isReplicaPlan, judgeReplicas } from "./replicated-jobs.ts";
 import { isReadOnlyPlan, judgeSharedState } from "./shared-state.ts";
 import { isStartPlan, judgeOfStarts } from "./start-up.ts";
@@ -20,6 +21,7 @@ function judgeOf(reruns: Reruns): Judge | undefined {
   if (deliveriesIn(plan).length > 0) return judgeDeliveries;
   if (isReplicaPlan(plan)) return judgeReplicas;
   if (isReadOnlyPlan(plan)) return judgeSharedState;
+  if (isSkewPlan(plan)) return judgeSkew;
   if (isRetryPlan(plan)) return judgeRetry;
   return plan.some((one) => callOf(one).copies !== undefined) ? judgeBurst : undefined;
 }
@@ -36,13 +38,15 @@ export function judgeHazard(recording: Recording, reruns: Reruns): Finding | und
   if (judgement === undefined) return { verdict: "valid" };
   if (typeof judgement === "string")
     return { verdict: "unknown", code: "differs-from-itself", sentence: `no verdict on ${judgement}` };
-  if (judgement.kind === "warning") return { verdict: "valid", notes: [noteOf(judgement)] };
+  const { observation } = judgement;
+  if (!isViolation(judgement, reruns.allow)) return { verdict: "valid", observations: [observation!] };
   const core = judgement.causes
     .map(({ id }) => recording.history.indexOf(execution.attempts.get(id)!))
     .filter((place) => place >= 0);
   return {
     verdict: "invalid",
     violation: violationOfProblem(judgement, execution),
+    ...(observation && { observations: [{ ...observation, hasDecided: true }] }),
     evidence: () => ({ core, culprit: core.at(-1)! }),
   };
 }

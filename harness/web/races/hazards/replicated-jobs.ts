@@ -46,9 +46,13 @@ export const judgeReplicas: Judge = function* ({ settings }, plan, execution): E
   const withRounds = execution.background === undefined ? yield* execute(sequenceOf(plan)) : execution;
   const repeated = second.find((step) => first.some((earlier) => repeats(step, earlier)) && !isRoutine(step, withRounds));
   if (repeated === undefined) return undefined;
-  return repeatedEffect(settings, {
-    sentence: `${names} ran for the same time, and both made the same call to ${repeated.text}`,
-    causes,
-    remedy: "claim each scheduled run in a shared store, or give the call an idempotency key that is the same on every replica",
-  });
+  return repeatedEffect(
+    settings,
+    {
+      sentence: `${names} ran for the same time, and both made the same call to ${repeated.text}`,
+      causes,
+      remedy: "claim each scheduled run in a shared store, or give the call an idempotency key that is the same on every replica",
+    },
+    { endpoint: repeated.text, isByApp: true },
+  );
 };

@@ -28,7 +28,7 @@ export interface HazardSearch {
   readonly reruns: Reruns;
   readonly discovery: Discovery;
   readonly candidates: Candidates;
-  /** Gets the findings, and the notes as its `warnings`. */
+  /** Gets the findings, the observations and the notes. */
   readonly findings: Findings;
   readonly tableRoles: TableRoles;
   /** For each kind, in the unit of `AppRunner.cost`. */
@@ -49,7 +49,7 @@ export function* searchHazards(search: HazardSearch): Experiment<void> {
     // `notesOnKinds` names those that are off or impossible.
     if (!isEnabled(runner.settings, kind) || !isPossible(runner.can, kind)) continue;
     if (whyNot === undefined) yield* run();
-    else findings.warnings.add(notTested(`${testKinds[kind]}, because ${whyNot}`));
+    else findings.notes.add(notTested(`${testKinds[kind]}, because ${whyNot}`));
   }
 }
 
@@ -58,7 +58,7 @@ export function* overlapReads(search: HazardSearch): Experiment<void> {
   const { runner, reruns, discovery, findings } = search;
   if (!isEnabled(runner.settings, "reads")) return;
   if (reruns.clients.length < 2) {
-    findings.warnings.add(notTested(`${testKinds.reads}, because the scenario has only one client`));
+    findings.notes.add(notTested(`${testKinds.reads}, because the scenario has only one client`));
     return;
   }
   // A POST that changes no database may still write to memory, unless rewinding has shown that the app keeps no state there.
@@ -93,7 +93,7 @@ function* withinBudget<Item extends Pick<WorkingRequest, "template">>(
     else left.add(nameOf(operationOf(item)));
   }
   const names = [...[...left].slice(0, 3), ...(left.size > 3 ? [`and ${left.size - 3} more`] : [])].join(", ");
-  if (left.size > 0) findings.warnings.add(notTested(`${what} ${names}, because the budget ended; raise \`budget\` to try more`));
+  if (left.size > 0) findings.notes.add(notTested(`${what} ${names}, because the budget ended; raise \`budget\` to try more`));
 }
 
 /** The requests that are not exempt, one for each path through an operation. */
@@ -106,20 +106,28 @@ function distinctRequestsOf({ discovery, runner }: HazardSearch): WorkingRequest
 function* deliverWebhooks(search: HazardSearch): Experiment<void> {
   const { runner, reruns, discovery, findings } = search;
   const { settings } = runner;
-  const skip = (what: string): void => void findings.warnings.add(notTested(`repeated deliveries to ${what}`));
+  const miss = (place: string, what: string): void =>
+    findings.observe({ code: "unsent-requests", place, text: `repeated deliveries to ${what}` });
   const operations = [...discovery.known.map(operationOf), ...discovery.unreached.keys()];
   const likely = settings.webhooks === undefined && isEnabled(settings, "retries") ? likelyWebhooksIn(operations) : [];
-  if (likely.length > 0) skip(`${likely.join(", ")}; if a provider calls that, write webhooks: ${JSON.stringify(likely)}`);
+  if (likely.length > 0)
+    findings.notes.add(
+      notTested(
+        `repeated deliveries to ${likely.join(", ")}; if a provider calls that, write webhooks: ${JSON.stringify(likely)}`,
+      ),
+    );
   const events = discovery.known.filter(
     ({ template, activity }) =>
       isListed(settings.webhooks, template.f) && (hasEffect(activity) || (!runner.rewinds && !isRead(template))),
   );
   for (const pattern of settings.webhooks ?? [])
-    if (!operations.some((f) => isListed([pattern], f))) skip(`"${pattern}" under \`webhooks\`, because it names no operation`);
+    if (!operations.some((f) => isListed([pattern], f)))
+      miss(pattern, `"${pattern}" under \`webhooks\` were not made, because it names no operation`);
   for (const f of operations.filter((one) => isListed(settings.webhooks, one) && !isRead({ f: one })))
     if (!events.some((one) => operationOf(one) === f))
-      skip(
-        `${f}, because no delivery changed anything; give it an example or a flow, and write \`sign\` in the app file if it needs a signature`,
+      miss(
+        nameOf(f),
+        `${f} were not made, because no delivery changed anything; give it an example or a flow, and write \`sign\` in the app file if it needs a signature`,
       );
   const failed = new Set<string>();
   const plans = events.flatMap((event) =>
@@ -160,7 +168,7 @@ function* provokeDeadlocks(search: HazardSearch): Experiment<void> {
         const result = yield* searchLockOrder(findings, plan);
         if (result.status === "held") break;
         if (result.status === "unknown")
-          findings.warnings.add(notTested(`the lock order of ${nameOf(operationOf(write))}, because ${result.reason}`));
+          findings.notes.add(notTested(`the lock order of ${nameOf(operationOf(write))}, because ${result.reason}`));
         if (result.status !== "void") return;
       }
     }
@@ -200,10 +208,8 @@ function* pairRefusals(search: HazardSearch): Experiment<void> {
   ];
   if (pairs.length === 0) return;
   const races = yield* searchRaces(runner, pairs, findings, { budget, maxMembers: 2, goesDeeper: false });
-  findings.warnings.add(
-    `also paired when refused, because they still write: ${[...new Set(refusals.map(operationOf))].join(", ")}`,
-  );
+  findings.notes.add(`also paired when refused, because they still write: ${[...new Set(refusals.map(operationOf))].join(", ")}`);
   for (const { first, status, reason } of races.pairs)
     if (status === "not-tried" || status === "unknown")
-      findings.warnings.add(notTested(`some pairs with a refused ${nameOf(first)}, because ${reason}`));
+      findings.notes.add(notTested(`some pairs with a refused ${nameOf(first)}, because ${reason}`));
 }

@@ -80,7 +80,7 @@ export function* searchSharedState(
     }
     return;
   }
-  findings.warnings.add(notTested(`${nameOf(template.f)} with itself, because two of its requests did not succeed in a row`));
+  findings.notes.add(notTested(`${nameOf(template.f)} with itself, because two of its requests did not succeed in a row`));
 }
 
 /** The words of a response by field, so that a part of a page or a text counts too. */

@@ -60,7 +60,7 @@ export function* searchStartUp(runner: AppRunner, findings: Findings, reruns: Re
     const serial = yield* executeStarts(reruns, starts);
     const whyNot = whyNoBaseline(starts, serial);
     const activity = serial.activities.get(starts[0]!.id);
-    if (whyNot !== undefined) findings.warnings.add(notTested(whyNot));
+    if (whyNot !== undefined) findings.notes.add(notTested(whyNot));
     if (
       whyNot !== undefined ||
       activity === undefined ||
@@ -74,7 +74,7 @@ export function* searchStartUp(runner: AppRunner, findings: Findings, reruns: Re
       const execution = yield* executeStarts(reruns, plan);
       if (report(findings, yield* judge(runner, plan, execution), plan, execution)) break;
       if (plan === together && points.length > maxSchedules)
-        findings.warnings.add(
+        findings.notes.add(
           notTested(`${points.length - maxSchedules} of the ${points.length} points at which the start of ${role} can be held`),
         );
     }

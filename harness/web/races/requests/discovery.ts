@@ -3,10 +3,11 @@
 import type { Activity } from "../../../check/checkers/instruments.ts";
 import type { Reruns } from "../../../check/checkers/reruns.ts";
 import { isLogin } from "../../../hosts/common/api-client/harm.ts";
-import { warning } from "../../../text/notes.ts";
-import { describeCall, describeResponse, isRead, isServerError } from "../call.ts";
+import type { Observation } from "../../../observations/observation.ts";
+import { notTested } from "../../../text/notes.ts";
+import { describeCall, describeResponse, isRead, isServerError, isSuccess, nameOf } from "../call.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
-import { isListed } from "../settings.ts";
+import { isListed, type Settings } from "../settings.ts";
 import { isEnabled } from "../test-kinds.ts";
 import { loginStepsOf, recordedLogIn, withAllAccounts } from "./accounts/recorded-login.ts";
 import { findSenders } from "./accounts/senders.ts";
@@ -44,6 +45,7 @@ export interface Discovery {
   readonly refused: readonly RequestTemplate[];
   readonly trials: Trials;
   readonly notes: readonly string[];
+  readonly observations: readonly Observation[];
   /** Finds how often each write can be repeated. That takes about as long as the rest of discovery. */
   findLimits(): Experiment<void>;
 }
@@ -59,6 +61,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   const { settings } = runner;
   const trials = new Trials(runner);
   const notes: string[] = [];
+  const observations: Observation[] = [];
   const successes: Trial[] = [];
   const failures = new Map<string, Trial | string>();
   const skipped = new Set<string>();
@@ -76,15 +79,26 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   );
   // The run of each seed says why an app does not start.
   if (listed.stop !== undefined)
-    return { known: [], unreached: new Map(), skipped, authentication, broken: [], refused: [], trials, notes, *findLimits() {} };
+    return {
+      known: [],
+      unreached: new Map(),
+      skipped,
+      authentication,
+      broken: [],
+      refused: [],
+      trials,
+      notes,
+      observations,
+      *findLimits() {},
+    };
   const own = (listed.attempts.get("list-flows")?.output ?? { flows: [], hasLogin: false }) as {
     readonly flows: readonly string[];
     readonly hasLogin: boolean;
     readonly accounts?: readonly string[];
   };
   const read = yield* readApi(reruns);
-  if (typeof read === "string") notes.push(warning(read));
-  else notes.push(...(read?.notes ?? []).map(warning));
+  if (typeof read === "string") observations.push(unsent(settings.openapi!, read));
+  else notes.push(...(read?.notes ?? []).map(notTested));
   const api = typeof read === "object" ? { ...read, endpoints: read.endpoints.filter(isWanted) } : undefined;
   const knowledge = knowledgeOf(api?.endpoints ?? []);
   if (!runner.can.seeInside) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
@@ -95,7 +109,8 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     const recorded = yield* record(own.hasLogin, flow, i === 0 ? own.accounts : []);
     if (i === 0) logIns = recorded.logIns;
     if (flow !== undefined) recordings.push(recorded.byUser);
-    notes.push(...[...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns))].map(warning));
+    const problems = [...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns))];
+    observations.push(...problems.map((text) => unsent(flow ?? "login", text)));
   }
   const loginSteps = loginStepsOf(logIns);
   const login = own.hasLogin || api === undefined ? undefined : yield* findLogin(api, trials, knowledge);
@@ -106,12 +121,14 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   for (const template of [...loginSteps, ...(login?.steps ?? []).map(({ added }) => added.template)])
     if (template !== undefined) authentication.add(template.f);
 
+  const demanded = new Set<string>();
   function* addRecorded(byUser: UserRecordings, known: typeof loginSteps): Experiment<void> {
     const [first] = byUser.values();
     const failed = new Set<RequestTemplate>();
     for (const [i, template] of templatesOf(byUser, known, isWanted).entries()) {
       const { request, response } = first!.exchanges[i]!;
       if (i < known.length || !isWanted(template ?? request)) continue;
+      if (recordings.includes(byUser) && isSuccess(response)) demanded.add((template ?? request).f);
       const trial = template && (yield* findState(trials, template, failed));
       if (trial?.succeeded === true) successes.push(yield* findSenders(trials, trial));
       else
@@ -180,10 +197,6 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
   if (aboutServer.size > 0)
     notes.push(`not sent, because they describe the server and not its data: ${[...aboutServer].join(", ")}`);
   const operations = [...known.map(({ template }) => template.f), ...failures.keys(), ...skipped];
-  for (const setting of ["exempt", "skip"] as const)
-    for (const pattern of settings[setting] ?? [])
-      if (!/^(?:JOB|TIMER|AFTER) /.test(pattern) && !operations.some((f) => isListed([pattern], f)))
-        notes.push(warning(`"${pattern}" under \`${setting}\` names no operation`));
   const tried = [...failures.values()].filter((one) => typeof one !== "string");
   return {
     known,
@@ -194,8 +207,26 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     refused: tried.filter((trial) => hasEffect(activityOf(trial))).map(({ added }) => added.template),
     trials,
     notes,
+    observations: [...observations, ...unsentWritesOf(demanded, failures), ...unmatchedNamesOf(settings, operations)],
     findLimits,
   };
+}
+
+const unsent = (place: string, text: string): Observation => ({ code: "unsent-requests", place, text, times: 0 });
+
+/** `demanded`: the operations that have succeeded in a flow. The user wrote that for this test, whereas a document lists all operations. */
+function unsentWritesOf(demanded: ReadonlySet<string>, failures: ReadonlyMap<string, unknown>): Observation[] {
+  return [...demanded]
+    .filter((f) => !isRead({ f }) && failures.has(f))
+    .map((f) => unsent(nameOf(f), `${nameOf(f)} succeeds in its flow, but not when the search repeats it`));
+}
+
+function unmatchedNamesOf(settings: Settings, operations: readonly string[]): Observation[] {
+  return (["exempt", "skip"] as const).flatMap((setting) =>
+    (settings[setting] ?? [])
+      .filter((pattern) => !/^(?:JOB|TIMER|AFTER) /.test(pattern) && !operations.some((f) => isListed([pattern], f)))
+      .map((pattern) => ({ code: "unmatched-name", text: `"${pattern}" under \`${setting}\` names no operation`, times: 0 })),
+  );
 }
 
 function errorsOf(logIns: UserRecordings): string[] {

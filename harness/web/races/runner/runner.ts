@@ -4,6 +4,7 @@
  */
 
 import type { Capabilities } from "../../../check/checkers/instruments.ts";
+import type { Allowance } from "../../../observations/allow.ts";
 import type { Settings } from "../settings.ts";
 import type { Execution, ExecutionOptions, RequestSequence } from "./sequence.ts";
 
@@ -20,6 +21,8 @@ export function* execute(sequence: RequestSequence, options: ExecutionOptions = 
 /** Sends the requests of a sequence from one initial state, holds them at their preemptions, and records their steps and the final state. */
 export interface AppRunner {
   readonly settings: Settings;
+  /** The observations that the user accepts. */
+  readonly allow?: readonly Allowance[] | undefined;
   /** Known after the first execution. */
   readonly can: Capabilities;
   /** Whether restoring the databases restores the app's state. Set to false once the app is known to keep state elsewhere. */

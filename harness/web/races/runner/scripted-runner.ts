@@ -35,6 +35,7 @@ export class ScriptedRunner implements AppRunner {
   readonly overlaps = new Set<string>();
   readonly code = new CodeLog();
   readonly settings: Settings;
+  readonly allow: AppRunner["allow"];
   private readonly reruns: Reruns;
   /** Operations that got 429 after a start too, so that a rate limiter in memory is not the reason. */
   private readonly limited = new Set<string>();
@@ -43,6 +44,7 @@ export class ScriptedRunner implements AppRunner {
   constructor(reruns: Reruns, rewinds = true) {
     this.reruns = reruns;
     this.settings = reruns.settings as Settings;
+    this.allow = reruns.allow;
     this.rewinds = rewinds;
   }
 

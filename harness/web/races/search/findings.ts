@@ -2,13 +2,17 @@
 
 import type { Violation } from "../../../check/checkers/checker.ts";
 import type { Activity } from "../../../check/checkers/instruments.ts";
-import { type Call, describeCall, describeResponse, isServerError, isSuccess, referencesIn } from "../call.ts";
+import { classOf } from "../../../observations/allow.ts";
+import { type Observation, observationKey } from "../../../observations/observation.ts";
+import { type Call, describeCall, describeResponse, isServerError, isSuccess, nameOf, referencesIn } from "../call.ts";
+import { serverErrorOf } from "../checks/accepted.ts";
 import { bypassedCheckOf, type Cause, causeInSteps, wrongWritesOf } from "../checks/causes.ts";
-import { describeTolerated, explanationOf } from "../checks/explanation.ts";
-import { observe, withoutExempt } from "../checks/observed.ts";
+import { explanationOf } from "../checks/explanation.ts";
+import { type Observed, observe, withoutExempt } from "../checks/observed.ts";
 import { type Attempt, SerialChecker } from "../checks/serial-checker.ts";
 import { covers, type Impact, impactOf, isDeadlock, severityOf, wrongData } from "../checks/severity.ts";
 import type { TableRoles } from "../checks/table-roles.ts";
+import { judgeTolerated, type ToleratedResult } from "../checks/tolerated.ts";
 import { asIfSerialName, describeVerdict, violationOf } from "../checks/verdicts.ts";
 import type { GeneratedValues } from "../compare/generated-values.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -30,6 +34,8 @@ export interface RaceFinding {
   readonly cause?: Cause | undefined;
   /** For wrong data, with `judgesByEffect`. */
   readonly effects?: RaceEffects | undefined;
+  /** For wrong data that `allow` can accept. */
+  readonly observation?: Observation | undefined;
 }
 
 export interface FindingsContext {
@@ -64,7 +70,7 @@ export class Findings {
   /** Those that fail the scenario, and those that its setting `allow` accepts. */
   readonly all: RaceFinding[] = [];
   readonly accepted: RaceFinding[] = [];
-  readonly warnings = new Set<string>();
+  readonly notes = new Set<string>();
   /** The places in databases that final reads have changed. */
   readonly writtenByReads = new Set<string>();
   /** The operations that never succeed, by their response and steps. Only the first of each list has a finding. */
@@ -75,6 +81,7 @@ export class Findings {
   exemptCost = 0;
   /** The conflicts at the holds that have shown wrong data, by their requests. */
   private readonly settled = new Set<string>();
+  private readonly observed = new Map<string, Observation>();
   private readonly runner: AppRunner;
   private readonly evidence: GeneratedValues;
   private readonly context: FindingsContext;
@@ -83,6 +90,23 @@ export class Findings {
     this.runner = runner;
     this.evidence = evidence;
     this.context = context;
+  }
+
+  /** A race that did not recur adds nothing to a confirmed finding of its route. */
+  get observations(): Observation[] {
+    const isConfirmed = (route: string | undefined): boolean => this.all.some(({ f }) => nameOf(f) === route);
+    return [...this.observed.values()].filter(({ code, place }) => code !== "unconfirmed-race" || !isConfirmed(place));
+  }
+
+  /** The observations of a search belong to no run, so they are not counted. */
+  observe(observation: Observation): void {
+    if (!this.observed.has(observationKey(observation)))
+      this.observed.set(observationKey(observation), { ...observation, times: 0 });
+  }
+
+  addUnconfirmed(f: string, sentence: string): void {
+    const text = `a race of ${nameOf(f)} was seen once, and not again after a fresh start`;
+    this.observe({ code: "unconfirmed-race", place: nameOf(f), text, example: sentence });
   }
 
   newChecker(): SerialChecker {
@@ -102,6 +126,10 @@ export class Findings {
     const result = this.has(found) ? this.statusOf(found) : yield* this.confirmIfWorthIt(found, plan, execution, checker);
     if (result.status === "failed" && found.impact === wrongData) this.settled.add(holdOf(plan, activitiesIn(plan, execution)));
     return result;
+  }
+
+  get allow(): AppRunner["allow"] {
+    return this.runner.allow;
   }
 
   get findsEachEffect(): boolean {
@@ -147,8 +175,8 @@ export class Findings {
       // The shorter plan may lack the final read that shows the harm.
       const isAsSerious = this.listOf(again) === this.all || this.listOf(found) === this.accepted;
       if (one.length < plan.length && !isAsSerious) continue;
-      const { kind, sentence, impact, cause, effects } = again;
-      const finding = { kind, f: found.f, sentence, plan: one, impact, cause, effects };
+      const { kind, sentence, impact, cause, effects, observation } = again;
+      const finding = { kind, f: found.f, sentence, plan: one, impact, cause, effects, observation };
       if (!this.has(finding)) {
         this.listOf(finding).push(finding);
         if (isUrgent && this.listOf(finding) === this.all) this.context.announce?.(again.violation, one);
@@ -158,13 +186,11 @@ export class Findings {
     }
     if (unknownReason !== undefined && this.listOf(found) === this.all) return { status: "unknown", reason: unknownReason };
     // A value that follows a real clock in whole seconds differs only sometimes, and the thorough checker learns that it is generated.
-    if (!this.runner.can.controlTime && (yield* this.examine(plan, execution, thorough)) === undefined) return { status: "held" };
+    if ((yield* this.examine(plan, execution, thorough)) === undefined) return { status: "held" };
     if (this.listOf(found) === this.accepted) return { status: "held" };
-    // On real processes the schedule may have gone differently the second time, so that is no pass.
-    if (!this.runner.can.repeatExactly)
-      return { status: "unknown", reason: `a try failed once, and not again: ${found.sentence}` };
-    this.warnings.add(`a try of ${found.f} that failed after a rewind passed after a fresh start, and is not reported`);
-    return { status: "held" };
+    // The schedule may have gone differently the second time, or the race may need a state that a fresh start lacks.
+    this.addUnconfirmed(found.f, found.sentence);
+    return { status: "unknown", reason: `a try failed once, and not again: ${found.sentence}` };
   }
 
   /** Keeps a finding that the caller has judged and confirmed, unless its operation has one of this kind. */
@@ -206,8 +232,14 @@ export class Findings {
     if (alike === undefined && neverSucceeds) this.alwaysFailing.set(symptom, [call.f]);
   }
 
-  private listOf({ impact }: Pick<RaceFinding, "impact">): RaceFinding[] {
+  private listOf({
+    f,
+    sentence = "",
+    impact,
+  }: Pick<RaceFinding, "f" | "impact"> & { readonly sentence?: string }): RaceFinding[] {
     const severity = severityOf(impact, this.context.tableRoles);
+    if (severity === "server-errors" && classOf(serverErrorOf(f, sentence), this.runner.allow) === "allowed")
+      return this.accepted;
     return severity !== "wrong-data" && this.runner.settings.allow?.includes(severity) === true ? this.accepted : this.all;
   }
 
@@ -274,13 +306,22 @@ export class Findings {
       };
     }
     if (verdict.kind !== "explained") return describeVerdict(verdict);
-    for (const difference of verdict.by.tolerated) this.warnings.add(describeTolerated(observed, difference));
+    const { judgesByEffect = false, seesFewWrites = judgesByEffect, tableRoles } = this.context;
+    const tolerated = yield* judgeTolerated(observed, verdict.by.tolerated, checker, { tableRoles, seesFewWrites });
+    for (const note of tolerated.notes) this.notes.add(note);
+    for (const observation of tolerated.observations) this.observe(observation);
     for (const place of checker.comparer.writtenByReads) this.writtenByReads.add(place);
-    const failed = hasFault ? undefined : members.find(({ id }) => isServerError(responseTo(execution, id)));
+    if (tolerated.failure !== undefined) return leftByRefusal(observed, tolerated.failure, judgesByEffect);
+    return hasFault ? undefined : this.serverErrorIn(members, execution, verdict.by.serial);
+  }
+
+  /** `serial`: the execution of the ordering that explains the data. */
+  private serverErrorIn(members: RacePlan, execution: Execution, serial: Execution): Suspicion | undefined {
+    const failed = members.find(({ id }) => isServerError(responseTo(execution, id)));
     // One that the serial ordering has too is reported as that.
     if (
       failed === undefined ||
-      isServerError(responseTo(verdict.by.serial, failed.id)) ||
+      isServerError(responseTo(serial, failed.id)) ||
       this.has({ kind: "serial-error", f: callOf(failed).f, impact: serverError })
     )
       return undefined;
@@ -301,6 +342,22 @@ export class Findings {
       impact: hasDeadlocked ? wrongData : serverError,
     };
   }
+}
+
+function leftByRefusal(
+  observed: Observed,
+  { observation, table, explanation }: NonNullable<ToleratedResult["failure"]>,
+  hasEffects: boolean,
+): Suspicion {
+  return {
+    kind: "wrong-data",
+    f: explanation.code,
+    sentence: explanation.sentence,
+    violation: violationOf(observed, explanation),
+    impact: { severity: "wrong-data", tables: [table] },
+    effects: hasEffects ? { names: [`row of a refused request in ${table}`], appendedTables: [] } : undefined,
+    observation,
+  };
 }
 
 const membersOf = (plan: RacePlan): RacePlan => plan.filter((one) => preemptionsOf(one) !== undefined);

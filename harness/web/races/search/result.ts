@@ -1,10 +1,11 @@
 /** Turns what a search has done so far into its result: findings, coverage, and notes on what was not tested. */
 
 import type { Coverage, OperationCoverage, PairCoverage, Unreached } from "../../../check/coverage.ts";
+import type { Observation } from "../../../observations/observation.ts";
 import { countOf } from "../../../text/count.ts";
 import { notTested } from "../../../text/notes.ts";
 import { isRead } from "../call.ts";
-import { describeAccepted, tablesWithExtraRows } from "../checks/accepted.ts";
+import { allowedServerErrors, undecidedFindings } from "../checks/accepted.ts";
 import { severities, severityOf } from "../checks/severity.ts";
 import type { TableRoles } from "../checks/table-roles.ts";
 import { type GeneratedValues, listPlaces } from "../compare/generated-values.ts";
@@ -28,8 +29,7 @@ export interface SearchResult extends Measured {
   /** What was not tested or not compared, and why. */
   readonly notes: readonly string[];
   readonly unreached: readonly Unreached[];
-  /** The tables for which `notes` has a warning about an extra row. */
-  readonly warnedTables: readonly string[];
+  readonly observations: readonly Observation[];
   /** For runs with random timing: plans whose requests succeed, by pair, and each write and read alone. */
   readonly plans: readonly (readonly RacePlan[])[];
   readonly singles: readonly Single[];
@@ -56,7 +56,7 @@ export const nothingTested: SearchResult = {
   coverage: { operations: [], pairs: [], faultPoints: 0, findings: 0 },
   notes: [],
   unreached: [],
-  warnedTables: [],
+  observations: [],
   plans: [],
   singles: [],
   rules: [],
@@ -83,8 +83,8 @@ export function resultOf(state: SearchState, races: Races, found: Findings): Sea
     findings: bySeriousness(found.all, tableRoles),
     coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: found.all.length },
     notes: [
-      ...describeAccepted(found.accepted),
       ...unreached.map(({ note }) => note),
+      ...allowedServerErrors(found.accepted),
       ...[...found.alwaysFailing.values()]
         .filter((names) => names.length > 1)
         .map(
@@ -99,7 +99,10 @@ export function resultOf(state: SearchState, races: Races, found: Findings): Sea
       ...notesOf(found),
     ],
     unreached,
-    warnedTables: tablesWithExtraRows(found.accepted),
+    observations: [...undecidedFindings(found.accepted), ...discovery.observations, ...found.observations].map((one) => ({
+      ...one,
+      times: 0,
+    })),
     plans: withoutJobs(races.plans),
     singles: discovery.known
       .filter(({ template }) => template.base === undefined)
@@ -125,9 +128,9 @@ export function bySeriousness(findings: readonly RaceFinding[], tableRoles: Tabl
   return findings.toSorted((a, b) => rankOf(a) - rankOf(b) || kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
 }
 
-function notesOf({ warnings, writtenByReads }: Findings): string[] {
+function notesOf({ notes, writtenByReads }: Findings): string[] {
   return [
-    ...warnings,
+    ...notes,
     ...(writtenByReads.size === 0
       ? []
       : [

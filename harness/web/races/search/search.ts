@@ -84,7 +84,7 @@ function* search(runner: AppRunner, reruns: Reruns, timed: TimedSearch<SearchRes
   timed.ifCutShort("the tests that follow the search for races", () => resultOf(state, races, findings));
   yield* overlapReads(hazards);
   if (clients.length > 1 && findings.all.length === 0)
-    state.notes.push(...(yield* searchTornReads(runner, discovery, candidates, findings, budget / 5)));
+    yield* searchTornReads(runner, discovery, candidates, findings, budget / 5);
   return resultOf(state, races, findings);
 }
 
@@ -125,7 +125,8 @@ function* withFaults(
       ...races,
       findings: all,
       coverage: { ...races.coverage, faultPoints: tried, findings: all.length },
-      notes: [...races.notes, ...notes, ...findings.warnings],
+      notes: [...races.notes, ...notes, ...findings.notes],
+      observations: [...races.observations, ...findings.observations],
       rules: [...evidence.rules],
     };
   }

@@ -3,12 +3,13 @@
 import type { Checker, Finding } from "../../../check/checkers/checker.ts";
 import type { Recording } from "../../../check/checkers/recording.ts";
 import type { Reruns } from "../../../check/checkers/reruns.ts";
+import type { Observation } from "../../../observations/observation.ts";
 import { upgradeCheck } from "../../../sim/model/rollout.ts";
 import { notTested } from "../../../text/notes.ts";
 import { type Call, describeCall, isRead } from "../call.ts";
 import { attemptsIn } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
-import { type Attempts, type Deviation, deviationsOf, hasFailed, newFieldNotes } from "./compare.ts";
+import { type Attempts, type Deviation, deviationsOf, hasFailed, newFieldGaps } from "./compare.ts";
 import { discoveryOf } from "./plan.ts";
 import { upgradeScript } from "./script.ts";
 
@@ -21,19 +22,21 @@ export const acrossVersions: Checker = {
   judge(recording, reruns) {
     if (reruns?.upgrade === undefined)
       return { verdict: "unknown", code: "too-hard-to-check", sentence: "this check needs both versions of the app" };
-    const { notes, problem } = reruns.isDrawn ? describeRequests(reruns) : { notes: [], problem: undefined };
+    const { problem, ...about } = reruns.isDrawn ? describeRequests(reruns) : { notes: [], observations: [], problem: undefined };
     const baselines: Attempts[] = [];
     const finding =
       reruns.upgrade.isAlone || reruns.operations.length === 0 ? undefined : findViolation(recording, reruns, baselines);
-    if (finding !== undefined) return { ...finding, notes };
-    const gaps = Number.isFinite(reruns.firstFaultUs(recording))
-      ? [notTested("the responses after another fault, except for a 5xx at the end; keep a case without other faults")]
-      : baselines.length === 0
+    if (finding !== undefined) return { ...finding, ...about };
+    if (problem !== undefined) return { verdict: "unknown", code: "not-exercised", sentence: problem, ...about };
+    if (Number.isFinite(reruns.firstFaultUs(recording))) {
+      const gap = notTested("the responses after another fault, except for a 5xx at the end; keep a case without other faults");
+      return { verdict: "valid", ...about, notes: [...about.notes, gap] };
+    }
+    const gaps =
+      baselines.length === 0
         ? []
-        : newFieldNotes(attemptsIn(recording.history), baselines[0]!, baselines[1]!, reruns.settings as Settings);
-    return problem === undefined
-      ? { verdict: "valid", notes: [...notes, ...gaps] }
-      : { verdict: "unknown", code: "not-exercised", sentence: problem, notes };
+        : newFieldGaps(attemptsIn(recording.history), baselines[0]!, baselines[1]!, reruns.settings as Settings);
+    return { verdict: "valid", ...about, observations: [...about.observations, ...gaps] };
   },
 };
 
@@ -105,7 +108,11 @@ function findViolation(recording: Recording, reruns: Reruns, baselines: Attempts
 }
 
 /** Which operations the test has. `problem`: why it cannot pass. */
-function describeRequests(reruns: Reruns): { readonly notes: readonly string[]; readonly problem: string | undefined } {
+function describeRequests(reruns: Reruns): {
+  readonly notes: readonly string[];
+  readonly observations: readonly Observation[];
+  readonly problem: string | undefined;
+} {
   const [old, current] = [discoveryOf(reruns, "old"), discoveryOf(reruns, "new")];
   const [before, after] = [old, current].map(({ known }) => new Set(known.map(({ template }) => template.f))) as [
     Set<string>,
@@ -124,14 +131,16 @@ function describeRequests(reruns: Reruns): { readonly notes: readonly string[]; 
     }),
     ...current.notes,
   ];
+  const { observations } = current;
   const broken = current.broken.map(({ added }) => added.template.f).find((f) => before.has(f));
   if (broken !== undefined)
-    return { notes, problem: `${broken} fails with the new version alone: ${current.unreached.get(broken)}` };
+    return { notes, observations, problem: `${broken} fails with the new version alone: ${current.unreached.get(broken)}` };
   const writes = all.filter((f) => !isRead({ f }) && !current.authentication.has(f) && (before.has(f) || !after.has(f)));
   const tested = writes.filter((f) => shared.includes(f)).length;
   const isEnough = shared.length > 0 && tested * 1_000_000 >= writes.length * reruns.upgrade!.exercisedPpm;
   return {
     notes,
+    observations,
     problem: isEnough ? undefined : `only ${tested} of ${writes.length} write operations succeed with both versions`,
   };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
-import { deviationsOf, newFieldNotes } from "./compare.ts";
+import { deviationsOf, newFieldGaps } from "./compare.ts";
 
 /** A write of "lamp", and a read with this body or error status. */
 function run(read: unknown, writeStatus = 201) {
@@ -26,13 +26,13 @@ test.each([
   expect([...deviationsOf(actual, [old, current], {}, 0)]).toEqual([]);
 });
 
-test("a new field is a gap, and an unexpected null or boolean in it is a warning", () => {
+test("a new field is a gap, and an unexpected null or boolean in it is listed too", () => {
   const notes = (shown: unknown, settings = {}) =>
-    newFieldNotes(run({ id: 1, shown }), run({ id: 1 }), run({ id: 1, shown: true }), settings);
-  const gap = expect.stringMatching(/^not tested: .* field shown/);
+    newFieldGaps(run({ id: 1, shown }), run({ id: 1 }), run({ id: 1, shown: true }), settings).map(({ text }) => text);
+  const gap = expect.stringMatching(/^the values of the field shown/);
   for (const value of [true, "random"]) expect(notes(value)).toEqual([gap]);
   for (const value of [false, null])
-    expect(notes(value)).toEqual([gap, expect.stringContaining(`warning: GET /items returned ${value} as shown`)]);
+    expect(notes(value)).toEqual([gap, expect.stringContaining(`GET /items returned ${value} as shown`)]);
   expect(notes(undefined)).toEqual([]);
   expect(notes(false, { ignore: ["shown"] })).toEqual([]);
 });

@@ -1,9 +1,10 @@
 /** Compares the responses during an upgrade with those that each version gives alone. Only what all of those agree on is required. */
 
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
+import type { Observation } from "../../../observations/observation.ts";
 import { cut, formatData } from "../../../text/data.ts";
-import { notTested, warning } from "../../../text/notes.ts";
 import { type ApiResponse, type Call, describeResponse, isRead, isServerError, isSuccess } from "../call.ts";
+import { undecided } from "../checks/accepted.ts";
 import { responseOf } from "../runner/sequence.ts";
 import { isNamed, type Settings } from "../settings.ts";
 
@@ -83,7 +84,7 @@ export function* deviationsOf(
  * Notes on the fields that only the new version returns. Old data may rightly have a default there, so an unexpected value is only a
  * warning. Only null and booleans get one, because other values may be random or depend on time.
  */
-export function newFieldNotes(actual: Attempts, oldAlone: Attempts, newAlone: Attempts, { ignore }: Settings): string[] {
+export function newFieldGaps(actual: Attempts, oldAlone: Attempts, newAlone: Attempts, { ignore }: Settings): Observation[] {
   const fieldsOf = (attempts: Attempts, f: string) => {
     const responses = [...attempts.values()].filter(({ input }) => input.f === f).map(responseOf);
     return leavesOf(responses.filter(isSuccess).map((response) => response!.body));
@@ -95,10 +96,11 @@ export function newFieldNotes(actual: Attempts, oldAlone: Attempts, newAlone: At
       // A path that the actual run lacks may be a random key.
       if (path === "" || before.has(path) || !found.has(path) || isNamed(ignore, path)) return [];
       const unexpected = [null, false, true].find((value) => found.get(path)!.includes(value) && !values.includes(value));
-      const gap = notTested(`the values of the field ${path}, because only the new version returns it`);
+      const text = `the values of the field ${path}, because only the new version returns it`;
+      const gap = { code: "undecided-difference", text, times: 0 } as const;
       if (unexpected === undefined) return [gap];
-      const advice = 'if that is right for data that the old version wrote, list the field under "ignore"';
-      return [gap, warning(`${f} returned ${unexpected} as ${path}, which the new version alone did not; ${advice}`)];
+      const advice = 'if that is correct for data that the old version wrote, list the field under "ignore"';
+      return [gap, undecided(`${f} returned ${unexpected} as ${path}, which the new version alone did not; ${advice}`)];
     });
   });
 }

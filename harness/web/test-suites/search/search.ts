@@ -361,7 +361,7 @@ export class SuiteSearch {
   }
 
   private planBurst({ call: { f: route }, test, isForked }: CapturedRequest): void {
-    if (isForked === true) this.findings.warnings.add(untestedPool(route, "under Python each request has a pool of its own"));
+    if (isForked === true) this.findings.notes.add(untestedPool(route, "under Python each request has a pool of its own"));
     else if (!this.bursts.has(route))
       this.bursts.set(route, { test, route, variation: burstVariation, schedule: [], logTables: [], dataTables: [] });
   }

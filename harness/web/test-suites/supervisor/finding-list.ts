@@ -58,9 +58,11 @@ export class FindingList {
       const output = isRecord(operation.output) ? withoutCookies(operation.output) : operation.output;
       return { ...operation, input, output } as typeof operation;
     });
-    const { impact, cause, effects } = finding;
+    const { impact, cause, effects, observation } = finding;
     const logTables = Object.keys(roles).filter((table) => roles[table] === "log");
-    const dataTables = impact.tables.filter((table) => impact.shown?.[table] === "history" && (roles[table] ?? "log") !== "log");
+    const dataTables = impact.tables.filter(
+      (table) => observation !== undefined || (impact.shown?.[table] === "history" && (roles[table] ?? "log") !== "log"),
+    );
     const saved = { ...race, logTables, dataTables };
     // A second session stays harmless although a log-out deletes from its table.
     const mayBeData = (table: string): boolean => !/sessions|visits/.test(impact.shown?.[table] ?? "");
@@ -74,6 +76,7 @@ export class FindingList {
       bypassedCheck: cause?.bypassedCheck,
       wrongWrites: cause?.wrongWrites,
       violation,
+      code: observation?.code,
       race: saved,
       history,
       statements,

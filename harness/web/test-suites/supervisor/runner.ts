@@ -51,6 +51,7 @@ export function snapshotOf(states: States): Snapshot {
 
 export class TestRunner implements AppRunner {
   readonly settings: Settings;
+  allow: AppRunner["allow"];
   readonly can = onRealProcesses;
   rewinds = true;
   /** The number of executions. */

@@ -67,6 +67,7 @@ export class SuiteRun {
     // A test's caches are part of its process, and no wait lets them expire.
     const settings = { ...order.settings, "stale-for": "0s", "side-effects": "best-effort" } as const;
     this.runner = new TestRunner(settings, this.traffic, this.databases, () => this.isStopped || this.isSearchOver);
+    this.runner.allow = order.allow;
     this.runner.onAttemptBegins = () => this.seal?.attemptBegins();
     this.runner.onAttemptEnded = () => this.seal?.undoAttempt();
     this.search = new SuiteSearch(this.runner, order, (race) =>
@@ -275,9 +276,10 @@ export class SuiteRun {
         ...search.notes((route) => operations.some(({ name, status }) => name === route && status === "exercised")),
         ...[...runner.omitted].map(([table, why]) => `${table} is not compared: ${why}`),
         ...(search.cutShort.size === 0 ? [] : [`not every schedule was tried for ${[...search.cutShort].join(", ")}`]),
-        ...search.findings.warnings,
+        ...search.findings.notes,
         ...search.generatedValues.notes(),
       ],
+      observations: [...search.findings.observations, ...search.generatedValues.observations()],
       otherStoresByRoute: Object.fromEntries([...log.otherStoresByRoute].filter(([, stores]) => stores.length > 0)),
       bursts: [...search.bursts.values()],
       attempts: runner.cost,

@@ -122,7 +122,7 @@ describe.skipIf(lacks("postgres"))("requests", () => {
     const run = await race("node_modules/.bin/mocha --bail test/as-they-are/bail.mocha.js", { settings });
     expect([...new Set(run.findings.map(({ race }) => race.route))].sort(), run.output).toEqual(["POST /counted", "POST /later"]);
     expect(run.tests.disturbed.map(({ name }) => name)).toEqual(["counts"]);
-    expect(run.notes.flatMap((note) => /^warning: (--\w+ ".*") matches no/.exec(note)?.[1] ?? [])).toEqual([
+    expect(run.observations.flatMap(({ text }) => /^(--\w+ ".*") matches no/.exec(text)?.[1] ?? [])).toEqual([
       '--skip "POST /misspelt"',
       '--ignore "misspelt"',
     ]);
