@@ -32,15 +32,10 @@ export function withMissedRaces(
     const tests = [race.test, race.partner?.test ?? race.test];
     const haveMet = testsWithRequests.some((ran) => tests.every((test) => ran.some((one) => isSameTest(one, test))));
     const text = `${file}: ${routesOf(race).join(" with ")} was not raced`;
-    // A route without a status has written nothing, as a refused request does once its race is fixed.
-    const isWritten = routesOf(race).every((route) => (statusOf(route) ?? "skipped") !== "skipped");
-    if (!haveMet || !isWritten) notes.push(notTested(text));
-    else
-      observations.push({
-        code: "saved-race-not-raced",
-        text,
-        ...(statusOf(race.route) !== "exercised" && { place: race.route }),
-      });
+    // A fix may have removed the conflict of two routes, or the write of one. So only a route that still writes is demanded.
+    const place = routesOf(race).find((route) => statusOf(route) === "not-reached");
+    if (haveMet && place !== undefined) observations.push({ code: "saved-race-not-raced", text, place });
+    else notes.push(notTested(text));
   }
   return { ...result, notes: [...notes, ...result.notes], observations };
 }
@@ -62,9 +57,7 @@ export function acceptingFlags(invocation: Invocation, result: SuiteResult, fail
   const codes = failing.flatMap(({ code, severity }) => code ?? (severity === "server-errors" && !isRequested ? severity : []));
   const flags = classify(invocation, result.observations)
     .filter((one) => preventsPass(one.class))
-    .map(({ code, place }) =>
-      code === "saved-race-not-raced" && place !== undefined ? `--skip ${shellQuote(nameOf(place))}` : `--allow ${code}`,
-    );
+    .map(({ code, place }) => (code === "saved-race-not-raced" ? `--skip ${shellQuote(nameOf(place!))}` : `--allow ${code}`));
   const all = new Set([...codes.map((code) => `--allow ${code}`), ...flags]);
   return all.size === 0 ? [] : [listed("to accept", `add to the command: ${[...all].join(" ")}`)];
 }

@@ -43,7 +43,7 @@ export const raceCodes = {
   },
   "saved-race-not-raced": {
     class: "untested",
-    means: "The tests of a saved race have run, but its requests were not raced.",
+    means: "The tests of a saved race have run, but its route could not be raced.",
   },
   "undecided-difference": {
     class: "gap",

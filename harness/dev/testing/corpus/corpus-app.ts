@@ -4,7 +4,7 @@ import type { Severity } from "../../../web/races/checks/severity.ts";
 import type { SmallApp } from "../../../web/races/testing/apps.ts";
 
 /**
- * The class of the most serious finding in which a route takes part. Without a finding: "warning" if a warning names the route, and
+ * The class of the most serious finding in which a route takes part. Without a finding: "warning" if an observation names the route, and
  * "passes" if it overlapped another request and all of its pairs that were tried could be judged.
  */
 export type RouteResult = Severity | "warning" | "passes" | "unknown" | "not tested";

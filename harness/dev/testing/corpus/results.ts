@@ -2,6 +2,7 @@
 
 import escapeRegExp from "escape-string-regexp";
 import { prepareFile } from "../../../hosts/nodejs/testing/project.ts";
+import { withExample } from "../../../observations/observation.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
 import { record, runOnce } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
@@ -30,13 +31,13 @@ function routesOf({ f, plan }: RaceFinding): string[] {
   return [f, ...overlapping.map((call) => call.f)].map(withoutLine);
 }
 
-function resultOf(route: string, { findings, tableRoles, coverage, notes }: SearchResult): RouteResult {
+function resultOf(route: string, { findings, tableRoles, coverage, notes, observations }: SearchResult): RouteResult {
   const finding = findings.find((one) => routesOf(one).includes(route));
   if (finding !== undefined) return severityOf(finding.impact, tableRoles);
-  // A warning may name the route by its pattern or by the URL of a request.
+  // An observation may name the route by its pattern or by the URL of a request.
   const parts = route.split(/\{\w+\}/).map(escapeRegExp);
   const pattern = new RegExp(`${parts.join("[^/ ]+")}(?![\\w/-])`);
-  if (notes.some((note) => note.startsWith("warning:") && pattern.test(note))) return "warning";
+  if (observations.some((one) => pattern.test(withExample(one)))) return "warning";
   // The start of a role is in no pair, so only a note can say that it was left out.
   if (route.startsWith("start ")) return notes.some((note) => /^not tested:.*\bstart/.test(note)) ? "not tested" : "passes";
   const pairs = coverage.pairs.filter(({ first, second }) => [first, second].map(withoutLine).includes(route));
@@ -48,7 +49,7 @@ function resultOf(route: string, { findings, tableRoles, coverage, notes }: Sear
 export async function outcomeOf(app: SmallApp, folder: string, listed: readonly string[], seeds: number): Promise<Outcome> {
   const prepared = await prepareFile(writeApp(folder, app));
   const search = await inMacrotask(() => searchOf(rerunsOf(prepared, record)));
-  const details = [...search.findings.map(({ sentence }) => sentence), ...search.notes];
+  const details = [...search.findings.map(({ sentence }) => sentence), ...search.notes, ...search.observations.map(withExample)];
   const verdicts: string[] = [];
   for (let seed = 1; seed <= (search.findings.length || seeds); seed++) {
     const { verdict, violation, unknown } = await inMacrotask(() => runOnce(prepared, seed));

@@ -215,7 +215,7 @@ describe("a word in a response", () => {
     ["OK", "FAILED"],
   ])("that is %s or %s by chance is listed, and rules out a verdict if the writes vary with it", (...words) => {
     const { evidence, unsteady } = learnFrom(shows(words[0]), (nth) => shows(words[nth % 2]));
-    expect([unsteady, evidence.observations()]).toMatchObject([[], [{ text: expect.stringContaining("only in GET /orders ") }]]);
+    expect([unsteady, evidence.observations()]).toMatchObject([[], [{ text: expect.stringContaining("only in GET /orders,") }]]);
     const outcome = (nth: number): Sketch => ({ requests: [nth % 2 === 0 ? { commits: "orders" } : {}, read(words[nth % 2])] });
     expect(learnFrom(outcome(0), outcome).unsteady).toHaveLength(1);
   });

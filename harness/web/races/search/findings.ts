@@ -186,7 +186,7 @@ export class Findings {
     }
     if (unknownReason !== undefined && this.listOf(found) === this.all) return { status: "unknown", reason: unknownReason };
     // A value that follows a real clock in whole seconds differs only sometimes, and the thorough checker learns that it is generated.
-    if ((yield* this.examine(plan, execution, thorough)) === undefined) return { status: "held" };
+    if ((yield* this.examine(plan, execution, thorough, false)) === undefined) return { status: "held" };
     if (this.listOf(found) === this.accepted) return { status: "held" };
     // The schedule may have gone differently the second time, or the race may need a state that a fresh start lacks.
     this.addUnconfirmed(found.f, found.sentence);
@@ -260,8 +260,13 @@ export class Findings {
     return list.some(isAlike);
   }
 
-  /** Undefined if the execution is as it should be. A text says why there is no verdict. */
-  private *examine(plan: RacePlan, execution: Execution, checker: SerialChecker): Experiment<Suspicion | string | undefined> {
+  /** Undefined if the execution is as it should be. A text says why there is no verdict. Without `mayRepeat`, no other execution of the plan can excuse it. */
+  private *examine(
+    plan: RacePlan,
+    execution: Execution,
+    checker: SerialChecker,
+    mayRepeat = true,
+  ): Experiment<Suspicion | string | undefined> {
     const { settings } = this.runner;
     const members = membersOf(plan);
     const { f } = callOf(members[0]!);
@@ -278,6 +283,7 @@ export class Findings {
     if (hung !== undefined) return noResponse(`${describeCall(callOf(hung), 60)} never got a response`, hung.id);
     const observed = withoutExempt(observe(plan, execution), settings);
     const verdict = yield* checker.check(observed, function* () {
+      if (!mayRepeat) return observed;
       return withoutExempt(observe(plan, yield* execute(sequenceOf(plan), { pace: "long-wait" })), settings);
     });
     if (verdict.kind === "violated" && !this.runner.can.controlTime && hasExpired(members, execution, verdict.attempts))
