@@ -11,6 +11,7 @@ import { uncheckedResponses } from "./rules/checks.ts";
 import type { Ending } from "./rules/rule.ts";
 import { limitsWithoutValue, unfinishedChanges } from "./tested.ts";
 import type { CampaignTotals } from "./totals.ts";
+import { uncheckedWork } from "./unchecked-work.ts";
 
 /** Each finds what the scenario demands and no run has tested. A failure is always observed by a run, so that its seed repeats it. */
 const finders: readonly ((prepared: Prepared, totals: CampaignTotals, ending: Ending) => readonly Observation[])[] = [
@@ -20,6 +21,7 @@ const finders: readonly ((prepared: Prepared, totals: CampaignTotals, ending: En
   limitsWithoutValue,
   uncheckedResponses,
   unfinishedChanges,
+  uncheckedWork,
   (prepared, totals, ending) => campaignKindOf(prepared).untestedDemands(prepared, totals, ending),
 ];
 

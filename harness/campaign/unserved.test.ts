@@ -1,5 +1,6 @@
 /** A kind of operation that never succeeds, and a server that never serves again, prevent a pass. */
 
+import type { Campaign } from "./campaign.ts";
 import { expect, it } from "vitest";
 import type { Context, Protocol, Request } from "../protocol.ts";
 import { tiny } from "../run/testing/tiny.ts";
@@ -24,7 +25,7 @@ it.each([
 
 type Behaviour = (id: string, ms: number) => "serves" | "refuses" | "ignores";
 
-function warningsOf(behaviour: Behaviour, outage = "10ms"): readonly string[] {
+function campaignWith(behaviour: Behaviour, outage = "10ms", more = ""): Campaign {
   const create: Protocol["create"] = (ctx: Context) => ({
     onMessage() {},
     onRequest(request: Request) {

@@ -54,7 +54,7 @@ function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): str
   const checkers = [
     ...(workload === undefined ? [] : [...checkersOf(workload), intactValues(workload)]),
     liveness(scenario.settleUs, 0),
-    responses(true),
+    responses,
     contract,
     deadlock,
     exitStatus,

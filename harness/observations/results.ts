@@ -55,7 +55,11 @@ export interface CodeRow {
   /** What `at` of `allow` is compared with, as in "the source line". Absent if the observations have no place. */
   readonly place?: string;
   /** For a failure that belongs to a built-in check. By default the observation's code is both the check and the code of its violation. */
-  readonly violates?: { readonly family: "liveness" | "contract" | "checker"; readonly check: string; readonly code: string };
+  readonly violates?: {
+    readonly family: "liveness" | "contract" | "checker" | "invariant";
+    readonly check: string;
+    readonly code: string;
+  };
 }
 
 export type CodeRows = Readonly<Record<string, CodeRow>>;

@@ -4,7 +4,7 @@ import { alertChecker } from "../alerts/monitoring/checker.ts";
 import type { Checker } from "../check/checkers/checker.ts";
 import { invariant } from "../check/invariants/index.ts";
 import { exitStatus } from "../check/servers/exit-status.ts";
-import { worldOf } from "../scenario/catalogue.ts";
+import { builtInInvariantsOf, worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, isBound, protocolOf, workloadOf } from "../scenario/index.ts";
 import { oldSystemOf } from "../scenario/servers/old.ts";
 import { parseMutation } from "../sim/index.ts";
@@ -89,6 +89,7 @@ function invariantsFor(scenario: Scenario, protocol: Prepared["protocol"], catal
   return [
     ...protocol.invariants.filter(
       ({ name, lemma }) =>
+        builtInInvariantsOf(protocol).some((builtIn) => builtIn.name === name) ||
         scenario.check.includes(name) ||
         (scenario.check.includes("invariants") && (lemma !== true || checksLemma(scenario, name))),
     ),

@@ -141,3 +141,8 @@ function findOrThrow<T>(list: readonly T[], is: (item: T) => boolean, what: stri
   if (found === undefined) throw new Error(`the catalogue holds no ${what}; load the scenario with the same catalogue`);
   return found;
 }
+
+/** The invariants that `check` cannot turn off. A protocol's are its own, and those of an app come from its host. */
+export function builtInInvariantsOf(system: System): System["invariants"] {
+  return worldOf(system).runs === "app" ? system.invariants : [];
+}

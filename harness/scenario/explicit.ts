@@ -12,6 +12,7 @@ import { withChoices } from "../worlds/run-choices.ts";
 import type { FaultItem, Plan, RunChoices, Scenario } from "../worlds/scenario.ts";
 import { startOf } from "../worlds/servers/first-start.ts";
 import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf, worldOf } from "./catalogue.ts";
+import { explicitAllow } from "./implied-allowances.ts";
 import { healAt } from "./plan/plan.ts";
 import { sized } from "./plan/sizes.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
@@ -225,6 +226,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     openWithSteadyTimers: _steady,
     longestOutageUs: _longest,
     hasExtraClients: _extra,
+    hasDefaultSettle: _default,
     supports: _supports,
     violated: _violated,
     ...own
@@ -245,6 +247,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     require: { answeredPpm: 0 },
     reach: [],
     limits: scenario.limits.filter(isBound),
+    ...explicitAllow(scenario),
     runs: 1,
     edition,
     explicit: { seed, plan: withChoices({ protocol }, planned, seed) },

@@ -160,7 +160,7 @@ export const check = doc(
   z.union([z.string(), z.array(z.string()).min(1)], {
     error: "expected linearizable, invariants, the name of an invariant, or a list of these",
   }),
-  "The checks that judge the runs: those that the workload offers, such as linearizable, as-if-serial, converges or an isolation level; invariants (all of them); or single invariants by name (default: the workload's standard checks and all invariants). Liveness is always checked.",
+  "The checks that judge the runs: those that the workload offers, such as linearizable, as-if-serial, converges or an isolation level; invariants (all of them); or single invariants by name (default: the workload's standard checks and all invariants). The built-in checks liveness, contract, starts and responses always apply, and naming only those keeps the default.",
   ["linearizable", "invariants"],
 );
 

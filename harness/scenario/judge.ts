@@ -16,7 +16,7 @@ import type { Workload } from "../workloads/workload.ts";
 import type { Expectation, Scenario } from "../worlds/scenario.ts";
 import type { System } from "../worlds/world.ts";
 import type { Catalogue } from "./catalogue.ts";
-import { hasUpgradeVariant, worldOf } from "./catalogue.ts";
+import { builtInInvariantsOf, hasUpgradeVariant, worldOf } from "./catalogue.ts";
 import type { Path, Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";
 import { isMarkedExplicit } from "./stored/format.ts";
@@ -26,6 +26,19 @@ const defaultRuns = 100;
 /** The names of the checkers that any of these workloads offers. */
 export function checkerNames(workloads: readonly Workload[]): readonly string[] {
   return [...new Set([linearizability, ...workloads.flatMap(({ checkers = [] }) => checkers.map(({ name }) => name))])];
+}
+
+/** The checks that judge every run of this system, whatever `check` names. */
+function builtInChecksOf(system: System): readonly string[] {
+  const { runs, repeats } = worldOf(system);
+  const invariants = builtInInvariantsOf(system).map(({ name }) => name);
+  return ["liveness", "contract", ...(runs === "app" && repeats ? [responsesCheck] : []), ...invariants];
+}
+
+/** Whether a value of `check` chooses none of the workload's checks, so that the default ones apply. It accepts data that is not yet validated. */
+export function namesOnlyBuiltInChecks(check: unknown, system: System): boolean {
+  const names = [check].flat();
+  return names.length > 0 && names.every((name) => builtInChecksOf(system).some((one) => one === name));
 }
 
 /** The checks of a scenario. By default all that its workload and protocol offer. */
@@ -58,10 +71,9 @@ export function compileChecks(
     if (named.indexOf(check) < i) report(path, "named-twice", `"${check}" is listed twice; list it once`);
     if (paths.includes(check) || (check === alertsCheck && file.observe !== undefined)) return;
     if (check === upgradeCheck && file.old !== undefined) return;
+    if (builtInChecksOf(protocol).includes(check)) return;
     if (check === responsesCheck) {
-      const { runs, repeats } = worldOf(protocol);
-      if (runs !== "app" || !repeats)
-        report(path, "check-does-not-apply", `"${check}" can judge only an app in the simulator; remove it`);
+      report(path, "check-does-not-apply", `"${check}" can judge only an app in the simulator; remove it`);
       return;
     }
     if (invariants.includes(check)) {
@@ -156,12 +168,11 @@ export function compileExpectation(
 
   const check = file.expect.violation;
   const invariants = [...protocol.invariants, ...(catalogue.invariants ?? [])].map(({ name }) => name);
-  const all = judging.includes("invariants") ? protocol.invariants.map(({ name }) => name) : [];
+  const all = (judging.includes("invariants") ? protocol.invariants : builtInInvariantsOf(protocol)).map(({ name }) => name);
   const stated = invariants.filter((name) => all.includes(name) || judging.includes(name));
   const checkers = checkerNames(catalogue.workloads);
   const judged = [
     ...checkers.filter((name) => judging.includes(name)),
-    ...judging.filter((name) => name === responsesCheck),
     ...(file.old === undefined ? [] : [upgradeCheck]),
     ...stated,
     ...(file.alerts === undefined ? [] : [alertsCheck]),
@@ -169,7 +180,7 @@ export function compileExpectation(
     ...(worldOf(protocol).hasCompleteServers === true ? [deadlock.name, exitStatus.name] : []),
     ...(worldOf(protocol).runs === "app" ? [intactValuesCheck] : []),
     ...(worldOf(protocol).runs === "protocol" ? [] : [assertionsCheck]),
-    ...(worldOf(protocol).runs === "protocol" ? [] : observedChecks),
+    ...(worldOf(protocol).runs === "protocol" ? [responsesCheck, "server-stopped-serving"] : observedChecks),
     ...["liveness", "contract", "any"],
   ];
   if (!judged.includes(check)) {

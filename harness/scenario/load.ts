@@ -10,7 +10,7 @@ import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { fullName, type Scenario, type ScenarioHead, type ScenarioName } from "../worlds/scenario.ts";
-import { type System, transportOf } from "../worlds/world.ts";
+import { type System, transportOf, type World } from "../worlds/world.ts";
 import { type Variant, variants } from "./cases.ts";
 import { type Catalogue, clusterOf, workloadOf, worldOf } from "./catalogue.ts";
 import {
@@ -27,7 +27,7 @@ import {
 import { checkClaim } from "./docs/claims.ts";
 import { isExplicit, readPlan } from "./explicit.ts";
 import { compileItems, type ReadItem, readItem } from "./items.ts";
-import { compileChecks, compileExpectation, compileGoals } from "./judge.ts";
+import { compileChecks, compileExpectation, compileGoals, namesOnlyBuiltInChecks } from "./judge.ts";
 import { topLevelKeys } from "./keys.ts";
 import { findMutant, suggestMutant } from "./mutant-names.ts";
 import { withMembers } from "./plan/sizes.ts";
@@ -134,7 +134,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   const withApps = all.flatMap((written) => withPlatformApp(written, names, report) ?? []);
   stop();
   const forms = withApps.map((written) => {
-    const variant = withClientDefaults(withProtocol(written, report), catalogue);
+    const variant = withClientDefaults(withChosenChecks(withProtocol(written, report), catalogue), catalogue);
     const here: Report = (at, code, message, part) => report(variant.origin(at), code, message, part);
     return { variant, here, form: readForm(variant.data, catalogue, here) };
   });
@@ -187,6 +187,13 @@ function withProtocol(variant: Variant, report: Report): Variant {
     data: { ...data, protocol: program ?? app },
     origin: (path) => variant.origin(path[0] === "protocol" ? [key, ...path.slice(1)] : path),
   };
+}
+
+/** A key `check` that names only built-in checks has the same meaning as none. */
+function withChosenChecks(variant: Variant, catalogue: Catalogue): Variant {
+  const { check, ...data } = variant.data;
+  const system = catalogue.protocols.find(({ name }) => name === data["protocol"]);
+  return system !== undefined && namesOnlyBuiltInChecks(check, system) ? { ...variant, data } : variant;
 }
 
 /** Without a workload, the keys that the app's built-in client suggests apply. With one, the client may weaken its default check. */
@@ -340,8 +347,7 @@ function compile(
       "key",
     );
   const placed = { ...cluster, ...(zoned && { zones: zoned }), ...(observe && { observe }), ...(old && { old }) };
-  const settleUs = file.settle === undefined ? usualSettleUs : parseDuration(file.settle)!;
-  if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
+  const settle = compileSettle(file, usualSettleUs, world, report);
   const check = compileChecks(withServiceChecks(file, protocol, report), protocol, workload, catalogue, report);
   const oneLiners = compileInvariants(file, protocol, check, workload.script === undefined, report);
   const ownInvariants = oneLiners.map((shape) => invariant(shape));
@@ -388,7 +394,7 @@ function compile(
     ...dated,
     faults,
     ...longestOutage(file, faults, catalogue, report),
-    settleUs,
+    ...settle,
     check,
     ...(oneLiners.length === 0 ? {} : { invariants: oneLiners }),
     ...compileExpectation(
@@ -411,6 +417,18 @@ function compile(
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
   };
+}
+
+function compileSettle(
+  { settle }: ScenarioFile,
+  usualUs: number,
+  { hasCompleteServers }: World,
+  report: Report,
+): Pick<Scenario, "settleUs" | "hasDefaultSettle"> {
+  if (settle === undefined) return { settleUs: usualUs, ...(hasCompleteServers === true && { hasDefaultSettle: true }) };
+  const settleUs = parseDuration(settle)!;
+  if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${settle}`);
+  return { settleUs };
 }
 
 function workloadOfFile(file: ScenarioFile, system: System, old: Scenario["old"], catalogue: Catalogue): Workload {

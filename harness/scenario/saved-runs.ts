@@ -96,8 +96,11 @@ export function loadSavedRun(saved: SavedRun, scenario: Scenario, catalogue: Cat
   try {
     const loaded = loadScenario(text, "counterexample.yaml", catalogue);
     if (loaded.explicit === undefined) return { error: "it has no plan" };
+    // The migration of an old run must not accept more than the scenario does.
+    const { allow: _migrated, ...unmigrated } = loaded;
     return {
-      ...loaded,
+      ...unmigrated,
+      ...(empty.allow && { allow: empty.allow }),
       options: { ...options, ...Object.fromEntries(generated) },
       settleUs: settleUs + (saved.extraSettleUs ?? 0),
     };

@@ -281,7 +281,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     settle: doc(
       duration,
-      "After all faults have ended, every client must get a response within this time (default: 3s, and 20s with Linux servers). It lasts longer if a message that `slow-lane` has delayed arrives in its second half.",
+      "After all faults have ended, every client must get a response within this time (default: 3s; Linux servers get 20s, and two more minutes unless the key is stated). It lasts longer if a message that `slow-lane` has delayed arrives in its second half.",
       "3s",
     ).optional(),
     check: check.optional(),

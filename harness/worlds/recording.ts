@@ -4,6 +4,7 @@ import type { Op, RecordedOperation, Recording, Settled } from "../check/checker
 import type { ClientOperation, Cluster } from "../sim/index.ts";
 import { countOf } from "../text/count.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
+import { hungOperations } from "./hung-operations.ts";
 import { lostServers } from "./lost-servers.ts";
 import type { Plan } from "./scenario.ts";
 import { countRequests, soleServerOf } from "./servers/each-server/requests.ts";
@@ -16,8 +17,9 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
   const performed = maintenance.flatMap(({ op, outcome }) => (outcome === "ok" ? (op as Op).f : []));
   const steps = cluster.steps.coverage;
   const serverRequests = countRequests(setup.scenario, cluster);
-  const lost = settled?.waitingClients.length === 0 ? lostServers(setup, plan, cluster) : [];
-  const observations = [...(settled?.observations ?? []), ...lost];
+  const hasServed = settled?.waitingClients.length === 0;
+  const unserved = hasServed ? [...lostServers(setup, plan, cluster), ...hungOperations(setup, plan, cluster)] : [];
+  const observations = [...(settled?.observations ?? []), ...unserved];
   const withServer = (operation: ClientOperation): RecordedOperation => ({
     ...recordedOperation(operation),
     sentTo: soleServerOf(operation, cluster),

@@ -236,7 +236,9 @@ export interface Scenario {
   readonly longestOutageUs?: number;
   /** Within this time after the heal, new operations of every client must get a response. */
   readonly settleUs: number;
-  /** "linearizable", "invariants" (all of them), invariants by name. Liveness and the contract are always judged. */
+  /** Set for Linux servers if the scenario does not state `settle`, which is then no hard deadline. */
+  readonly hasDefaultSettle?: true;
+  /** "linearizable", "invariants" (all of them), invariants by name. The built-in checks are always judged. */
   readonly check: readonly string[];
   /** Always checked in addition to `check`. Absent if there are none. */
   readonly invariants?: readonly InvariantShape[];

@@ -29,7 +29,7 @@ export interface SettleOptions extends FinalRequestOptions, Pick<RunChoices, "en
   readonly skippedQuietUs?: number;
 }
 
-const lateRecovery: Observation = { code: "warning", text: "clients waited longer than `settle` for a response" };
+export const lateRecovery: Observation = { code: "slow-recovery", text: "clients waited longer than `settle` for a response" };
 
 /** Runs the end in the order that the options name. The result lists the clients that got no response. */
 export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settled {
@@ -131,7 +131,8 @@ class EndSteps {
     const standbys = requests.findStandbys(reads);
     for (const server of standbys)
       this.observations.push({
-        code: "warning",
+        code: "unchecked-replica",
+        place: server,
         text: `${server} failed the last reads as a standby would, so its data was not checked`,
       });
 

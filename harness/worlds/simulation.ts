@@ -15,6 +15,8 @@ import { createCluster, halted, rootsOf } from "./create-cluster.ts";
 import type { DrivenRun, ServerView } from "./drivers/driven-run.ts";
 import { driverOf } from "./drivers/index.ts";
 import { FinalRequests } from "./final-requests.ts";
+import { awaitHungOperations } from "./hung-operations.ts";
+import { askLostServers } from "./lost-servers.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
 import { longestOutageOf } from "./outages.ts";
 import { type Purpose, purposeOf } from "./purpose.ts";
@@ -27,7 +29,7 @@ import { ClusterStage, type StageView } from "./servers/cluster-stage.ts";
 import { startOf } from "./servers/first-start.ts";
 import { beginningOf, postponed } from "./servers/postponed.ts";
 import type { Stage } from "./servers/stage.ts";
-import { type SettleOptions, settle } from "./settle.ts";
+import { isEndStillJudged, type SettleOptions, settle } from "./settle.ts";
 import type { Deployment, Rollouts } from "./upgrades/rollouts.ts";
 import { attachRollouts, withVersions } from "./upgrades/versioned-run.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "./world.ts";
@@ -196,7 +198,10 @@ export class Simulation implements DrivenRun {
     const hasViolation = (): boolean => this.hasViolation();
     const options = { ...settings, ending: this.choices.ending, isExcused, hasViolation, plannedRounds: plan.finalRound };
     this.settled = this.driver.settle({ isExcused, sendFinalRequests: () => settle(timed, cluster, options) });
-    return this.settled.waitingClients.length === 0;
+    if (this.settled.waitingClients.length > 0) return false;
+    if (!isEndStillJudged(setup, cluster, this.choices)) askLostServers(timed, plan, cluster);
+    awaitHungOperations(timed, plan, cluster);
+    return true;
   }
 
   /** Whether the history already has a violation, so that the verdict does not depend on a recovery. */

@@ -9,13 +9,12 @@ import { definedFields, unlessEmpty } from "../../text/fields.ts";
 import type { KindNotes, Outcome } from "../campaign.ts";
 import { assertionNotes } from "./assertion-notes.ts";
 import { clientNotes, guaranteeOf } from "./client-notes.ts";
-import { droppedRequestWarnings } from "./dropped-requests.ts";
 import { durationNotes, searchStatistics } from "./search-notes.ts";
 import { serviceGaps, unreachedNotes } from "./service-notes.ts";
 import { untestedNotes } from "./untested.ts";
 
 export function serverNotes(prepared: Prepared, outcome: Outcome, isPass: boolean): KindNotes {
-  const { scenario, protocol, world } = prepared;
+  const { scenario, protocol } = prepared;
   const { metrics } = outcome;
   const { search } = metrics;
   const hasPassedRuns = isPass && outcome.valid > 0;
@@ -29,7 +28,6 @@ export function serverNotes(prepared: Prepared, outcome: Outcome, isPass: boolea
     onSearch: [
       isPass ? durationNotes(metrics) : [],
       hasPassedRuns ? assertionNotes(scenario, metrics) : [],
-      droppedRequestWarnings(search?.disruptions, world.containers, scenario.limits),
       areApart ? [] : statistics,
     ].flat(),
     untested: isPass ? untestedNotes(scenario, protocol.maintenance ?? [], outcome) : [],

@@ -31,8 +31,10 @@ export interface HungRequest {
   readonly client: NodeId;
   /** The id of the operation that timed out. */
   readonly operation: string;
-  /** "GET /orders". */
-  readonly request: string;
+  /** "GET /orders/*". */
+  readonly route: string;
+  /** If so, the run has not waited for it. */
+  readonly mayBeLongPoll: boolean;
   readonly receivedAtUs: number;
   readonly waitedUs: number;
 }

@@ -1,39 +1,26 @@
 /** responses: a server that keeps running eventually responds to every request. */
 
+import type { Observation } from "../../observations/observation.ts";
 import { formatUs } from "../../text/units.ts";
 import { type Checker, valid } from "../checkers/checker.ts";
+import type { HungRequest } from "./recording.ts";
 
 export const responsesCheck = "responses";
 
-/** `isRequired`: the scenario names this check. Otherwise a hung request is only noted. */
-export function responses(isRequired: boolean): Checker {
-  return {
-    name: responsesCheck,
-    demands: "A server that keeps running responds to every request, at the latest two minutes after the faults have ended.",
-    judge({ hungRequests = [], endUs }) {
-      const [first] = hungRequests;
-      if (first === undefined) return valid;
-      if (!isRequired) {
-        const observations = hungRequests.map(({ node }) => ({
-          code: "warning" as const,
-          text: `${node} never responded to a request, although it kept running and the faults had ended; add "${responsesCheck}" to \`check\` to make this a violation with a report`,
-        }));
-        return { verdict: "valid", observations };
-      }
-      const { node, client, operation, request, receivedAtUs, waitedUs } = first;
-      const others = hungRequests.length > 1 ? ` (${hungRequests.length} requests hang in all)` : "";
-      const sentence = `${node} never responded to ${request}, which it received from ${client} at ${formatUs(receivedAtUs)}, although it kept running for ${formatUs(waitedUs)} after everything had settled${others}`;
-      return {
-        verdict: "invalid",
-        violation: {
-          family: "liveness",
-          check: responsesCheck,
-          code: "liveness",
-          sentence,
-          data: { node, operation },
-          atUs: endUs,
-        },
-      };
-    },
-  };
+function observationOf({ node, client, operation, route, receivedAtUs, waitedUs, mayBeLongPoll }: HungRequest): Observation {
+  const details = { place: route, example: `it came from ${client} at ${formatUs(receivedAtUs)}` };
+  if (mayBeLongPoll)
+    return { code: "possible-long-poll", text: `whether ${node} responds to ${route}, which may be a long poll`, ...details };
+  const text = `${node} never responded to ${route}, although it kept running for ${formatUs(waitedUs)} after everything had settled`;
+  return { code: "hung-request", text, data: { node, operation }, ...details };
 }
+
+/** It only observes, so that `allow` can accept a route. A system that has lost more than it tolerates need not respond. */
+export const responses: Checker = {
+  name: responsesCheck,
+  demands: "A server that keeps running responds to every request, at the latest two minutes after the faults have ended.",
+  judge({ hungRequests = [], exceeded }) {
+    if (hungRequests.length === 0 || exceeded !== undefined) return valid;
+    return { verdict: "valid", observations: hungRequests.map(observationOf) };
+  },
+};

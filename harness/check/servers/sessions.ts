@@ -12,7 +12,7 @@ export function endedSessionsIn({ history, withoutFaults }: Pick<Recording, "his
 }
 
 const expiryObservation = {
-  code: "warning",
+  code: "unchecked-sessions",
   text: "sessions also expire without faults, and from then on it was not checked whether a fault ends one; give them a longer life",
 } as const;
 

@@ -1,5 +1,6 @@
 /** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
+import type { Observation } from "../../observations/observation.ts";
 import type { ClientContext, ClientPolicy, Context, Request } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
@@ -12,7 +13,7 @@ import { learnFromHttp, learnLogins } from "../common/run-secrets.ts";
 import { activity } from "../machine/activity.ts";
 import { Machine } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
-import { recordObservation } from "../machine/observed.ts";
+import { recordMasked } from "../machine/observed.ts";
 import type { AppProcess, InstrumentHooks } from "../nodejs/app-process.ts";
 import { requestDiagnostics } from "../nodejs/diagnostics/failed-requests.ts";
 import { notice } from "../nodejs/diagnostics/notices.ts";
@@ -203,7 +204,7 @@ export class ClientMachine extends Machine<NodeProcess> {
       run: this.runInfo,
       isFinal: this.phases?.isFinal(request),
       // Only built-in clients use these two.
-      warn: (text: string) => recordObservation("weak-requests", this.mask?.(text) ?? text),
+      observe: (observation: Observation) => recordMasked(observation, (text) => this.mask?.(text) ?? text),
       onHttpMessage: learnFromHttp,
     };
     const { writes } = this.tcp;

@@ -1,4 +1,4 @@
-/** Confirms a failure to recover before the servers are blamed for it: nothing that seedquake itself has chosen may be its cause. */
+/** Confirms a recovery, or a failure to recover, with further runs: nothing that seedquake itself has chosen may be its cause. */
 
 import { isFinalRequest } from "../../check/final-requests.ts";
 import type { Observation } from "../../observations/observation.ts";
@@ -6,6 +6,7 @@ import { defaultEpochMs } from "../../sim/index.ts";
 import { linuxTimeoutUs } from "../../sim/servers/health.ts";
 import { forReason } from "../../worlds/reasons.ts";
 import type { Plan } from "../../worlds/scenario.ts";
+import { isSampled } from "../../worlds/servers/each-server/sample.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts";
 import type { RecoveryResult } from "./lifetime/result.ts";
 import type { RecoveryOptions } from "./lifetime/run-recovery.ts";
@@ -40,7 +41,7 @@ const controlDateStepMs = 3_671_000;
 const minCalmShare = 1 / 4;
 
 const recoveredWithLinuxTimeouts = {
-  code: "warning",
+  code: "short-tcp-timeout",
   text: "the servers stalled after a TCP connection had timed out within 5 s, and recovered when the run was repeated with Linux's timeouts; to test the short timeout, set `network: { stream-timeout: 5s }`",
 } as const;
 
@@ -71,30 +72,68 @@ function confirm(runOnce: RunOnce, first: Trial, original: Given): PlayedRecordi
   const [trial, given] = confirmWithControls(runOnce, first, original);
   const { setup, plan, seed, options } = given;
   const { recording } = trial;
-  if (!trial.followsShortTimeout || options.hasViolation?.(recording) === true)
-    return withObservation(confirmFailingRequests(runOnce, recording, given), confirmFailures(runOnce, trial, given));
-  const scenario = { ...setup.scenario, streamTimeoutUs: linuxTimeoutUs };
-  const lenient = runOnce({ ...setup, scenario }, plan, seed, options).recording;
-  const hasRecovered = lenient.stop === undefined && lenient.settled?.waitingClients.length === 0;
-  return hasRecovered ? withObservation(lenient, recoveredWithLinuxTimeouts) : confirmFailingRequests(runOnce, recording, given);
+  const asOnLinux = { ...given, setup: { ...setup, scenario: { ...setup.scenario, streamTimeoutUs: linuxTimeoutUs } } };
+  const freed = hasRecovered(recording) ? recording.observations?.find(({ code }) => code === "short-tcp-timeout") : undefined;
+  if ((!trial.followsShortTimeout && freed === undefined) || options.hasViolation?.(recording) === true)
+    return confirmRequests(runOnce, trial, given);
+  const repeated = runOnce(asOnLinux.setup, plan, seed, options);
+  if (freed === undefined) {
+    if (!hasRecovered(repeated.recording)) return confirmRequests(runOnce, trial, given);
+    return withObservation(confirmRequests(runOnce, repeated, asOnLinux), recoveredWithLinuxTimeouts);
+  }
+  const text = `this run has Linux's TCP timeouts, because in a first one ${freed.text}`;
+  const judged = confirmRequests(runOnce, ...confirmWithControls(runOnce, repeated, asOnLinux));
+  return withObservation(judged, { ...freed, code: "stall-circumstance", text });
+}
+
+function hasRecovered({ stop, settled }: PlayedRecording): boolean {
+  return stop === undefined && settled?.waitingClients.length === 0;
+}
+
+/** Compares the requests that have gone wrong after the heal with those of control runs. */
+function confirmRequests(runOnce: RunOnce, trial: Trial, given: Given): PlayedRecording {
+  const recording = confirmRedirects(runOnce, confirmFailingRequests(runOnce, trial.recording, given), given);
+  return withObservation(recording, confirmFailures(runOnce, trial, given));
+}
+
+/** A request may also end with redirects when a session expires, or because of the requests before it. */
+function confirmRedirects(runOnce: RunOnce, recording: PlayedRecording, given: Given): PlayedRecording {
+  const isRedirect = ({ code }: Observation): boolean => code === "lasting-redirect";
+  const { observations = [] } = recording;
+  if (!observations.some(isRedirect)) return recording;
+  const calm = (repeatWithoutFaults(runOnce, recording, given).observations ?? []).filter(isRedirect);
+  const confirmed = (one: Observation): Observation =>
+    isRedirect(one) && calm.some(({ place }) => place === one.place)
+      ? { ...one, code: "only-redirects", text: `${one.place} ends with only redirects, also without faults` }
+      : one;
+  return { ...recording, observations: observations.map(confirmed) };
+}
+
+/** Sends the planned and the final requests of a run again, at the same times. */
+function repeatWithoutFaults(
+  runOnce: RunOnce,
+  recording: PlayedRecording,
+  { setup, plan, seed, options }: Given,
+): PlayedRecording {
+  const control = { away: [], closesConnections: false, requests: recording.history.filter(isFinalRequest) };
+  // It has the boot of the run, so it may fork the processes that are kept from that.
+  const reuses = plan.bootSeed === undefined ? undefined : options.reuses && ("boot" as const);
+  return runOnce({ ...setup, control }, { ...plan, faults: [] }, seed, { ...controlOptions(recording, options), reuses })
+    .recording;
 }
 
 /** Repeats the requests to a service without the faults, since their number alone may make them fail. */
 function confirmFailingRequests(runOnce: RunOnce, recording: PlayedRecording, given: Given): PlayedRecording {
-  const { setup, plan, seed, options } = given;
+  const { options } = given;
   const { settled, stop } = recording;
   if (settled?.failing?.needsNoFault !== false || stop !== undefined) return recording;
   // The shrinker runs its result in full.
   if (options.skipsWatch === true) return recording;
   if (options.confirmedDigest === recording.digest) return recording;
-  const requests = recording.history.filter(isFinalRequest);
-  const control = { away: [], closesConnections: false, requests };
-  // It has the boot of the run, so it may fork the processes that are kept from that.
-  const reuses = plan.bootSeed === undefined ? undefined : options.reuses && ("boot" as const);
-  const calm = runOnce({ ...setup, control }, { ...plan, faults: [] }, seed, { ...controlOptions(recording, options), reuses });
+  const calm = repeatWithoutFaults(runOnce, recording, given);
   const countFailures = ({ history }: PlayedRecording): number =>
     history.filter((one) => isFinalRequest(one) && one.reason !== undefined).length;
-  const needsNoFault = countFailures(calm.recording) >= minCalmShare * countFailures(recording);
+  const needsNoFault = countFailures(calm) >= minCalmShare * countFailures(recording);
   return { ...recording, settled: { ...settled, failing: { ...settled.failing, needsNoFault } } };
 }
 
@@ -118,18 +157,24 @@ function confirmWithControls(runOnce: RunOnce, first: Trial, original: Given): [
   return [trial, given];
 }
 
-/** The warning about frequent failures after the watch, unless a control run has those too. */
+/** Frequent failures after the watch. They may be chance in a system that fails now and then, so the control runs must have none at all. */
 function confirmFailures(runOnce: RunOnce, trial: Trial, given: Given): Observation | undefined {
   const failures = trial.recovery.lateRequests?.failures;
   if (failures === undefined) return undefined;
-  const control = runControl(runOnce, trial, given, 0).recovery.lateRequests;
-  if (control === undefined || control.failures !== undefined) return undefined;
   const { server, failed, sent } = failures;
-  return {
-    code: "warning",
-    text: "long after a restart, many requests failed that succeed without faults",
-    example: `${failed} of ${sent} requests${server === undefined ? "" : ` to ${server}`}`,
-  };
+  const example = `${failed} of ${sent} requests${server === undefined ? "" : ` to ${server}`}`;
+  for (let nth = 0; nth < controlRuns.usual; nth++) {
+    const { recovery, recording } = runControl(runOnce, trial, given, nth);
+    if (recovery.lateRequests === undefined || recovery.lateRequests.failures !== undefined) return undefined;
+    if (recording.history.some((one) => isSampled(one) && one.outcome !== "ok"))
+      return {
+        code: "unconfirmed-recovery",
+        text: "whether a restart makes requests fail, because some also fail without faults",
+        example,
+      };
+  }
+  const text = "long after a restart, many requests failed that succeed without faults";
+  return { code: "late-failures", text, example, ...(server !== undefined && { data: { node: server } }) };
 }
 
 /** The same operations for as long a time, with another seed and date. Its only faults are those that change the members, and the same servers stay away. */

@@ -38,13 +38,14 @@ export default defineApp({
 const gone = "faults: [{ gone: back1, at: 1s }]";
 
 it.each([
-  ["passes with a warning", [gone], 0, true],
-  ["fails with Linux's timeout", [gone, "network: { stream-timeout: 15m }"], 1, false],
-  ["gets no warning if it has gone on before the timeout", [gone, "env: { FIXED: yes }"], 0, false],
-  ["gets no warning if the peer comes back", ["faults: [{ power-cut: back1, at: 1s, for: 7s }]"], 0, false],
-])("it %s", async (_name, lines, expectedStatus, warns) => {
+  ["fails in a repetition with Linux's timeout", [gone], 1, true],
+  ["fails at once with Linux's timeout", [gone, "network: { stream-timeout: 15m }"], 1, false],
+  ["passes if the scenario states the short timeout", [gone, "network: { stream-timeout: 5s }"], 0, false],
+  ["passes if it has gone on before the timeout", [gone, "env: { FIXED: yes }"], 0, false],
+  ["passes if the peer comes back", ["faults: [{ power-cut: back1, at: 1s, for: 7s }]"], 0, false],
+])("it %s", async (_name, lines, expectedStatus, isRepeated) => {
   const scenario = write("ids.yaml", "app: ./ids.app.ts", "workload: { unique-ids: { operations: 40, within: 9s } }", ...lines);
   const { status, said } = await run(scenario, "--runs", "1", "--shrink", "none");
   expect(status, said).toBe(expectedStatus);
-  expect(/a peer that was gone.*about 15 minutes.*front waited for back1/s.test(said), said).toBe(warns);
+  expect(/a peer that was gone.*about 15 minutes.*front waited for back1/s.test(said), said).toBe(isRepeated);
 });

@@ -3,6 +3,7 @@
  * So the command line can read a client's description without the driver, and only the simulated client process loads that.
  */
 
+import type { Observation } from "../../observations/observation.ts";
 import type { Asked, Operation, OperationContext, ServerStatus, StatusContext } from "../common/define.ts";
 import type { Greeting } from "./greetings.ts";
 import type { MaintenanceTable } from "./maintenance.ts";
@@ -30,8 +31,8 @@ export type StatusFunction = (server: string, asked: StatusContext) => Promise<S
 /** What a client learns of an operation that the app performs itself. */
 export interface OwnOperation {
   readonly isFinal?: boolean | undefined;
-  /** Adds a warning to the run. */
-  readonly warn?: (sentence: string) => void;
+  /** Adds an observation to the run. */
+  readonly observe?: (observation: Observation) => void;
   /** Lets the run mask the cookies and tokens in an HTTP message. */
   readonly onHttpMessage?: (text: string) => void;
 }
@@ -45,7 +46,7 @@ export interface ClientFunctions<Connection = unknown> {
    */
   ready(asked: ReadyContext): Promise<unknown>;
   /** The first client calls it once, after `ready`. All clients get its result, which must be plain data. */
-  learn?(asked: ReadyContext & { readonly warn?: (sentence: string) => void }): Promise<unknown>;
+  learn?(asked: ReadyContext & Pick<OwnOperation, "observe">): Promise<unknown>;
   connect(server: string, asked: Asked): Promise<Connection>;
   /** It is called before each call of the app's own `operate`. */
   onOwnOperation?(operation: OwnOperation): void;

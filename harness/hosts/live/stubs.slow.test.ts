@@ -53,7 +53,7 @@ it("leads a command and a program under Node to the stubs, and copies only the e
     "app: ./shop.app.ts",
     "clients: 1",
     "workload: { counter: { operations: 1, within: 10ms } }",
-    "check: [starts]",
+    "check: [invariants]",
     "runs: 1",
   ];
   const { status, said } = await run(write("shop.yaml", ...lines), "--live");

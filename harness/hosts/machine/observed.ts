@@ -20,6 +20,11 @@ export function recordObservation(code: ObservationCode, text: string, details: 
   ofCode.set(observationKey(observation), { ...observation, ...earlier, times: (earlier?.times ?? 0) + (details.times ?? 1) });
 }
 
+/** Records an observation whose text and place may have a secret. */
+export function recordMasked({ code, text, place, ...details }: Observation, mask: (text: string) => string): void {
+  recordObservation(code, mask(text), { ...details, ...(place !== undefined && { place: mask(place) }) });
+}
+
 function collecting<Result>(into: Collected | undefined, work: () => Result): Result {
   const outer = collected;
   collected = into;

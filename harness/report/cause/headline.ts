@@ -1,5 +1,6 @@
 /** What went wrong, in one sentence about the clients and nodes of this run. */
 
+import { observedChecks } from "../../observations/codes/index.ts";
 import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import { isOfApp } from "../../run/run.ts";
@@ -33,7 +34,7 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
       noResponseHeadline(run, words) ??
       (run.story !== "servers" ? own : { ...own, operations: evidenceOf(violation, run).operations })
     );
-  if (violation.check === "responses") return { ...own, operations: evidenceOf(violation, run).operations };
+  if (observedChecks.includes(violation.check) && violation.data?.["operation"] !== undefined) return { ...own, operations: evidenceOf(violation, run).operations };
   const evidence = run.judgements?.find(({ check }) => check === violation.check)?.evidence;
   if (evidence === undefined) return own;
   const core = evidence.core.map((place) => run.history[place]!);

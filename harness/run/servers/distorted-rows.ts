@@ -1,8 +1,9 @@
 /** Keeps failures that need no fault, such as those of a rate limit, out of the table of a service. */
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
-import { type Disruption, judgedFailures } from "../../check/servers/disruptions.ts";
+import { type Disruption, isRollout, judgedFailures } from "../../check/servers/disruptions.ts";
 import type { Limit } from "../../worlds/scenario.ts";
+import { limitsDrops } from "../../worlds/servers/judged-by-limits.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
 import { allowsNoFailure, exceedsLimit } from "../metrics/figures.ts";
 import type { Prepared } from "../prepared.ts";
@@ -20,6 +21,7 @@ function limitedFailures(row: Disruption, limits: readonly Limit[]): number {
 /** A control run is costly, so only a row that fails the scenario or shows a rate limit gets one. */
 function isInDoubt(row: Disruption, requests: readonly RecordedOperation[], limits: readonly Limit[]): boolean {
   if (judgedFailures(row) && requests.some(({ reason }) => reason?.includes("HTTP 429"))) return true;
+  if (isRollout(row) && judgedFailures(row) && !limitsDrops(limits, row.service!)) return true;
   const { writes: _writes, ...ofRequests } = row;
   return limitedFailures(row, limits) > 0 && exceedsLimit(limits, [ofRequests]);
 }

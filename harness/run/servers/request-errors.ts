@@ -39,6 +39,10 @@ export function judgedRequests(
   limits: readonly Limit[],
 ): readonly RecordedOperation[] {
   if (!isRollout(row) || !allowsNoFailure(row, limits)) return requests;
+  return withCutsAsFailures(requests);
+}
+
+export function withCutsAsFailures(requests: readonly RecordedOperation[]): RecordedOperation[] {
   return requests.map((one) => (wasCut(one) ? { ...one, outcome: "fail", output: undefined, reason: cutReason } : one));
 }
 

@@ -2,17 +2,20 @@
 
 import type { Finding, Violation } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
+import { valueOfJob, wasResent } from "../../check/servers/requests.ts";
 import type { Observation } from "../../observations/observation.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { atLeastOnce } from "../../workloads/servers/back-ends/jobs.ts";
 import { describeDoubt, doubtfulWrites } from "../../workloads/servers/back-ends/read-values.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
+import { limitsRepeats } from "../../worlds/servers/judged-by-limits.ts";
 import type { Recorded } from "../kind.ts";
 import type { Figures } from "../metrics/figures.ts";
 import type { Prepared } from "../prepared.ts";
 import type { Run, TracedRun } from "../run.ts";
 import { precedesMigration } from "../versions.ts";
 import { finalLosses, missedWrites } from "./disruptions.ts";
+import { droppedRequests } from "./dropped-requests.ts";
 import { failedDisruptionOf } from "./failed-disruption.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
@@ -40,9 +43,11 @@ export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Findi
   };
 }
 
-export function observe(recorded: Recorded<Prepared>, checked: Finding): Observation[] {
-  const counted = recorded.prepared.scenario.roundTrip === undefined ? {} : searchAndWritesOf(recorded, checked);
-  return [...migrationObservations(recorded.recording), ...roundTripObservations(recorded, counted)];
+export function observe(recorded: Recorded<Prepared>): Observation[] {
+  const { prepared, seed, plan, recording } = recorded;
+  if (prepared.scenario.services === undefined) return migrationObservations(recording);
+  const rows = searchOf(prepared, seed, plan, recording, []).search?.disruptions;
+  return [...migrationObservations(recording), ...roundTripObservations(recorded), ...droppedRequests(recorded, rows)];
 }
 
 export function extendTracedRun(run: TracedRun, { prepared, recording }: Recorded<Prepared>): TracedRun {
@@ -99,22 +104,36 @@ function searchAndWritesOf(recorded: Recorded<Prepared>, finding: Finding): Pick
   return { ...(search && { search }), ...(disruption && { disruption }), ...(writes && { writes }) };
 }
 
-/** Many queues deliver at least once, so a repetition fails only a scenario that forbids it. */
-function roundTripObservations(
-  { prepared: { scenario }, recording }: Recorded<Prepared>,
-  { writes }: Pick<Run, "writes">,
-): Observation[] {
+function roundTripObservations(recorded: Recorded<Prepared>): Observation[] {
+  const { prepared, recording } = recorded;
+  if (prepared.scenario.roundTrip === undefined) return [];
   const doubt = recording.withoutFaults?.missingValues ?? describeDoubt(doubtfulWrites(recording));
   // The check gives this reason itself.
-  if (doubt !== undefined && !scenario.check.includes(atLeastOnce.name)) return [{ code: "warning", text: doubt }];
-  if (!writes?.repeated || scenario.limits.some(({ figure }) => figure === "repeated-writes")) return [];
-  const text =
-    "acknowledged writes came back more often than without faults, so their work was done again; `limits: { repeated-writes: 0 }` forbids that";
-  return [{ code: "warning", text, example: `${writes.repeated} of ${writes.acknowledged}` }];
+  if (doubt !== undefined && !prepared.scenario.check.includes(atLeastOnce.name))
+    return [{ code: "unchecked-values", text: doubt }];
+  return repeatedWrites(recorded);
+}
+
+/**
+ * A queue may deliver a job twice, but then its consumer must not repeat the effect. An app's own `operate` lists every run of a job, and its
+ * scenario chooses between the checks `done-once` and `done-at-least-once` instead.
+ */
+function repeatedWrites({ prepared: { scenario, workload }, recording }: Recorded<Prepared>): Observation[] {
+  if (limitsRepeats(scenario.limits)) return [];
+  const { repeated = [], acknowledged = [] } = finalLosses(lossFinderOf(workload, recording), recording.history) ?? {};
+  // The server may have got both copies of a request that the client has sent again.
+  const writes = recording.history.filter((one) => repeated.includes(one.id) && !wasResent(one));
+  const [first] = writes;
+  if (first === undefined) return [];
+  const text = "acknowledged writes came back more often than without faults, so their work was done again";
+  const count = `${writes.length} of ${acknowledged.length}`;
+  if (scenario.roundTrip === "own") return [{ code: "tolerated-anomaly", text, example: count }];
+  const example = `${count}, first the value ${valueOfJob(first.input["job"] as number)}`;
+  return [{ code: "repeated-write", text, example, data: { operation: first.id } }];
 }
 
 function migrationObservations({ migrationWaits = [] }: Recording): Observation[] {
-  return migrationWaits.map(({ lock }) => ({ code: "warning", text: `requests waited for the migration's ${lock}` }));
+  return migrationWaits.map(({ lock }) => ({ code: "limited-figure", text: `requests waited for the migration's ${lock}` }));
 }
 
 function extendFigures(figures: Figures, { migrationWaits }: Recording): Figures {

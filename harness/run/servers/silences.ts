@@ -1,4 +1,4 @@
-/** Warns of the services that have stopped talking after a disruption. */
+/** Observes the services that have stopped talking after a disruption. */
 
 import { type Disruption, rebootRow } from "../../check/servers/disruptions.ts";
 import type { Observation } from "../../observations/observation.ts";
@@ -52,7 +52,11 @@ export function withSilences(
   if (!silences.every(isConfirmed)) withSurvey(record, regular, false)(prepared, seed, { plan });
   const confirmed = silences.filter(isConfirmed);
   const disruptions = confirmed.reduce(markSilentRows, findings?.disruptions ?? []);
-  return { ...recording, findings: { ...findings, disruptions }, observations: [...observations, ...confirmed.map(remarkOf)] };
+  return {
+    ...recording,
+    findings: { ...findings, disruptions },
+    observations: [...observations, ...confirmed.map(observationOf)],
+  };
 }
 
 /** The silence lasts through the later rows of its run, until one disrupts the silent service itself. */
@@ -71,12 +75,13 @@ function describe({ from, to, isShared }: Silence): string {
   return isShared ? `${from} stopped its background traffic to ${to}` : `${from} stopped talking to ${to}`;
 }
 
-function remarkOf(silence: Silence): Observation {
+function observationOf(silence: Silence): Observation {
   const { after, gapUs, forUs, isShared } = silence;
   const silent = formatUs(forUs - (forUs % 1_000_000));
   const usual = formatUs(Math.ceil(gapUs / 100_000) * 100_000);
   return {
-    code: "warning",
+    code: "stopped-traffic",
+    place: silence.from,
     text: `${describe(silence)}, although the requests succeeded; check that it reconnects and resumes its work`,
     example: `no ${isShared ? "regular data apart from requests" : "data"} in ${silent} after "${after}", but at least every ${usual} without faults`,
   };

@@ -3,7 +3,7 @@
 import type { Checker, Finding } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import { deadlock } from "../../check/servers/deadlock.ts";
-import { responses, responsesCheck } from "../../check/servers/responses.ts";
+import { responses } from "../../check/servers/responses.ts";
 import { intactValues } from "../../workloads/servers/intact-values.ts";
 import type { Prepared } from "../prepared.ts";
 
@@ -20,9 +20,9 @@ const timed = [
 ];
 
 /** A damaged value comes first, since to the workload's checkers it is merely one that nobody wrote. */
-export function checkersOf({ checkers, workload, world, scenario }: Prepared): readonly Checker[] {
+export function checkersOf({ checkers, workload, world }: Prepared): readonly Checker[] {
   const first = world.policy.hasConnections ? [intactValues(workload)] : [];
-  return [...first, ...checkers, responses(scenario.check.includes(responsesCheck))];
+  return [...first, ...checkers, responses];
 }
 
 export function review(finding: Finding, recording: Recording): Finding {

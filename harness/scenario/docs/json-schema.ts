@@ -64,7 +64,14 @@ function withOwnWorkloads(properties: Keys): Keys {
 function protocolSchema({ name, mutants, options, workloads, invariants, goals }: Protocol, catalogue: Catalogue): Json {
   const checkers = checkerNames(catalogue.workloads.filter((workload) => workloads.includes(workload.name)));
   const specs = Object.entries(options ?? {}).map(([option, spec]) => [option, optionSchema(spec)] as const);
-  const check = oneOfOrPath([...checkers, responsesCheck, "invariants", ...invariants.map(({ name }) => name)]);
+  const check = oneOfOrPath([
+    ...checkers,
+    responsesCheck,
+    "liveness",
+    "contract",
+    "invariants",
+    ...invariants.map(({ name }) => name),
+  ]);
   const properties = {
     mutant: oneOf([...mutantNames(mutants), noMutant]),
     options: { properties: Object.fromEntries(specs), additionalProperties: false },

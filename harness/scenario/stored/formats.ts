@@ -6,6 +6,7 @@
 import { z } from "zod";
 import { stream } from "../../sim/index.ts";
 import { isRecord } from "../../text/data.ts";
+import { parseDuration } from "../../text/units.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { World } from "../../worlds/world.ts";
 import { lastUnstatedEdition } from "./edition.ts";
@@ -50,6 +51,8 @@ export const formatRows: readonly FormatRow[] = [
   { upTo: 11, changes: ({ faults }) => (Array.isArray(faults) ? { faults: faults.map(withoutRejoin) } : {}) },
   { upTo: 11, defaults: ({ text }) => ({ violated: checkInComment(text) }) },
   { upTo: 11, defaults: ({ stored }) => (isWrittenOut(stored) ? { edition: lastUnstatedEdition } : {}) },
+  { upTo: 11, changes: withSlowRecovery },
+  { upTo: 11, changes: withoutWorkloadChecks },
 ];
 
 /** These keys are optional, but every release wrote all of them into a counterexample, even with their default values. */
@@ -139,4 +142,17 @@ function withAutoscaledPods({ nodes }: Keys, { world }: OldRun): Keys {
   );
   if (scaled.length === 0 || nodes === undefined) return {};
   return { nodes: isRecord(nodes) ? { ...nodes, ...Object.fromEntries(scaled) } : scaled[0]![1] };
+}
+
+/** Clients of Linux servers could wait for two more minutes, unless `settle` was shorter than 20 s. */
+function withSlowRecovery({ settle, allow = [] }: Keys, run: OldRun): Keys {
+  const isSoft = typeof settle === "string" && (parseDuration(settle) ?? 0) >= 20_000_000;
+  return isSoft && Array.isArray(allow) ? ifLinuxServers(run, { allow: [...allow, "slow-recovery"] }) : {};
+}
+
+/** A list that named only `starts` or `responses` turned the workload's checks off. */
+function withoutWorkloadChecks({ check }: Keys, { world }: OldRun): Keys {
+  const names = [check].flat();
+  const isOff = world?.runs === "app" && names.length > 0 && names.every((name) => name === "starts" || name === "responses");
+  return isOff ? { check: ["invariants"] } : {};
 }

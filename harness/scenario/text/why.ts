@@ -8,7 +8,7 @@ import { listWords } from "../../text/lists.ts";
 import { formatRange, formatShare, formatUs } from "../../text/units.ts";
 import type { FaultItem, Limit, MomentRange, RangeUs, Scenario } from "../../worlds/scenario.ts";
 import { transportOf } from "../../worlds/world.ts";
-import { type Catalogue, faultOf, protocolOf, workloadOf } from "../catalogue.ts";
+import { builtInInvariantsOf, type Catalogue, faultOf, protocolOf, workloadOf } from "../catalogue.ts";
 import { isCount, limitName } from "../values/limits.ts";
 
 export function why(scenario: Scenario, catalogue: Catalogue): string {
@@ -169,7 +169,8 @@ function describeHeal(scenario: Scenario, catalogue: Catalogue): string {
 function describeChecks(scenario: Scenario, catalogue: Catalogue): string {
   const { invariants } = protocolOf(scenario, catalogue);
   const { name } = scenario.workload;
-  const checks = scenario.check.flatMap((check) => {
+  const builtIn = scenario.check.includes("invariants") ? [] : builtInInvariantsOf(protocolOf(scenario, catalogue));
+  const checks = [...new Set([...scenario.check, ...builtIn.map((one) => one.name)])].flatMap((check) => {
     const own = workloadOf(scenario, catalogue).checkers?.find((checker) => checker.name === check);
     if (own !== undefined) return [`${check} (${uncapitalize(own.demands).replace(/\.$/, "")})`];
     if (check === linearizability)

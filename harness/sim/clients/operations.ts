@@ -31,6 +31,8 @@ export interface ClientOperation {
   heardFrom: NodeId | null | undefined;
   /** The same for the server of a protocol to which it sent the request. */
   receiver?: NodeId | null | undefined;
+  /** Set if a server's response has reached the default client after the timeout. */
+  hasLateResponse?: true;
 }
 
 interface ClientState {
@@ -151,8 +153,13 @@ export class Operations implements OperationHooks {
     return recorder.record(client.id, 0, { kind: "invoke", op: id, process, input: op });
   }
 
-  recordSender(client: NodeIdentity, { id }: NodeIdentity): void {
+  recordSender(client: NodeIdentity, { id }: NodeIdentity, message: unknown): void {
     const operation = this.states.get(client)?.open;
+    const requestId = (message as { readonly request?: unknown } | null | undefined)?.request;
+    if (typeof requestId === "string" && requestId !== operation?.request.id) {
+      const earlier = this.all.findLast(({ request }) => request.id === requestId);
+      if (earlier?.timedOut === true) earlier.hasLateResponse = true;
+    }
     if (operation !== undefined)
       operation.heardFrom = operation.heardFrom === undefined || operation.heardFrom === id ? id : null;
   }

@@ -140,7 +140,7 @@ export class HandlerCalls {
     const { channel, subject, hash } = event;
     const code = node.code!;
     if (mutation?.repeats(node, event) === true) loop.push(loop.nowUs, event);
-    if (node.isClient && event.from !== undefined && event.from !== node) operations.recordSender(node, event.from);
+    if (node.isClient && event.from !== undefined && event.from !== node) operations.recordSender(node, event.from, subject);
     if (channel === channelNumber.message) {
       if (transport.byzantine !== undefined) transport.byzantine.countHandled(event);
       const from = event.from!;

@@ -22,7 +22,7 @@ export interface OperationHooks {
   /** A client's handler receives its next operation. Returns the record in the trace. */
   recordInvocation(client: NodeIdentity, hash: number): number;
   /** A client receives something from another node. */
-  recordSender(client: NodeIdentity, sender: NodeIdentity): void;
+  recordSender(client: NodeIdentity, sender: NodeIdentity, message: unknown): void;
   /** The client sends a request to this server. */
   recordReceiver(client: NodeIdentity, receiver: NodeIdentity): void;
   /** A client's handler has stated an outcome. */

@@ -221,7 +221,7 @@ async function findServedDocument(
   },
   operate: (_op, { session }) => session,
 `;
-  const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\n";
+  const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [invariants]\n";
   const tried = await withTrialFiles(join(project, folder), extendedAppText(text, fields), scenario, (file) =>
     tryScenario(file, { isLive: true, deadlineMs }),
   );

@@ -83,7 +83,7 @@ export async function runStartTrial(
   isLive: boolean,
   deadlineMs: number,
 ): Promise<StartEvidence> {
-  const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\nstrategy: random\n";
+  const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [invariants]\nstrategy: random\n";
   const app = extendedAppText(text, trialFields(schemaPaths, isLive));
   const [tried, observations] = await observing(() =>
     withTrialFiles(folder, app, scenario, (file) => tryScenario(file, { isLive, deadlineMs })),

@@ -79,10 +79,13 @@ describe("recovery", () => {
     expect(blamed).toMatchObject({ isFailing: true, isDoubtful: false });
   });
 
-  it("only warns if `starts` is not checked", () => {
-    const { stop, warnings } = recover(healthOf(three()), three([]), undefined, { invariants: [] });
-    expect(stop).toBeUndefined();
-    expect(warnings).toEqual([expect.stringContaining("lacks `starts`")]);
+  it.each([
+    [undefined, true],
+    ["other", false],
+  ])("passes only if the scenario allows it for that role (%s)", (at, passes) => {
+    const scenario = { settleUs: 20 * second, allow: [{ code: "server-not-recovered", at } as const] };
+    const { stop, warnings } = recover(healthOf(three()), three([]), undefined, { scenario });
+    expect([stop === undefined, warnings.length > 0]).toEqual([passes, passes]);
   });
 
   it("does not require an incidental process, but lets one stand in", () => {

@@ -95,7 +95,7 @@ describe("the servers of one role", () => {
     expect(outcome).toMatch(/^ids2 .* does not run sleep/);
   });
 
-  it("pass with a warning if a port opens long after the one for clients", async () => {
+  it("pass, and say so, if a port opens long after the one for clients", async () => {
     const { outcome, observations } = await simulateRoles({ ids: role("late-port") }, kill("ids"));
     expect(outcome).toBe("valid");
     expect(observations).toContain("longer than `settle`");
@@ -173,12 +173,12 @@ describe("a busy server that was restarted", () => {
   it.each([
     ["flaky", true],
     ["always-flaky", false],
-  ])("gets a warning only if its requests fail more often than without faults: %s", async (trait, warns) => {
+  ])("fails only if its requests fail more often than without faults: %s", async (trait, fails) => {
     const faults = `faults: [${kill("ids2")}]`;
-    const { outcome, observations } = await simulate(
+    const { outcome } = await simulate(
       scenario({ roles: { ids: role(`ids2:${trait}`, 2) } }, "given.server", faults),
     );
-    expect([outcome, observations.includes("many requests failed")]).toEqual(["valid", warns]);
+    expect(outcome).toMatch(fails ? /many requests failed/ : /^valid$/);
   });
 });
 

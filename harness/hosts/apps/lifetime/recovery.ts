@@ -6,10 +6,11 @@ import { formatUs } from "../../../text/units.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";
 import { noteExpiry, waitLimitUs } from "../../../worlds/servers/short-wait.ts";
 import type { Setup, World } from "../../../worlds/world.ts";
-import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
-import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
+import { recordObservation } from "../../machine/observed.ts";
+import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure } from "../../machine/restart-invariant.ts";
 import { anyPort, running as keepsRunning } from "./abilities.ts";
+import { mayBlame } from "./blame.ts";
 import type { Blame, RecoveryResult } from "./result.ts";
 import { staysAway, vitalsOf, type WatchedCluster, type WatchedServer } from "./servers.ts";
 import { findShortfalls, isEssential, type Shortfall } from "./shortfalls.ts";
@@ -17,7 +18,7 @@ import { probationUs } from "./stability.ts";
 import { type Watch, watchCluster } from "./watch.ts";
 
 export interface RecoverySetup extends Pick<Setup, "healthy" | "invariants" | "shortWait"> {
-  readonly scenario: Pick<Scenario, "settleUs" | "old" | "services">;
+  readonly scenario: Pick<Scenario, "settleUs" | "old" | "services" | "allow">;
   readonly containers?: World["containers"];
   /** See `Stage`. The deadlines allow for it as they do for a back-off. */
   readonly timeoutsEndUs?: () => number;
@@ -61,7 +62,7 @@ export class Recovery {
     // Clients send nothing meanwhile, so they cannot show that the recovery was slow.
     const isSlow = cluster.nowUs - (servingSinceUs ?? cluster.nowUs) > setup.scenario.settleUs + (setup.healthy?.startUs ?? 0);
     if (isSlow && this.abandoned.size === 0 && cluster.stop === undefined)
-      remark("warning", "a running server took longer than `settle` to open all its ports again");
+      recordObservation("slow-recovery", "a running server took longer than `settle` to open all its ports again");
   }
 
   /** After the final requests, which may have succeeded on other servers. A server may die long after each start, so it is watched first. */
@@ -75,7 +76,7 @@ export class Recovery {
     for (const { id, role, finalExit } of this.servers()) {
       if (finalExit === undefined || !this.mustRecover(id) || this.cluster.stop !== undefined) continue;
       this.abandoned.add(id);
-      if (!this.mayBlame(role)) continue;
+      if (!mayBlame(this.setup, role)) continue;
       this.blamed = { id, ability: keepsRunning, group: role, isFailing: true, isDoubtful: false, hasOtherPort: false };
       this.cluster.stateFact(id, cannotRecover, finalExit);
     }
@@ -191,10 +192,10 @@ export class Recovery {
     this.abandoned.add(id);
     const failures = stability.failures.filter(({ atUs }) => atUs >= fromUs);
     if (failures.some(({ exit }) => exit.peerError?.peer !== undefined && !this.mustRecover(exit.peerError.peer))) {
-      remark("warning", `a server of ${role} did not recover, because it needs a peer that stays away`);
+      recordObservation("needs-absent-peer", `a server of ${role} did not recover, because it needs a peer that stays away`);
       return;
     }
-    if (!this.mayBlame(role)) return;
+    if (!mayBlame(this.setup, role)) return;
     const last = failures.at(-1);
     const isFailing = last !== undefined && (!stability.isStable(this.cluster.nowUs) || last.atUs > fromUs + waitedUs / 2);
     // A pod may be unready because a peer stays away, which a control run shows.
@@ -205,13 +206,6 @@ export class Recovery {
     const quitting = ability.kind === "working" ? server.quitting : undefined;
     const failure = isFailing ? failedRecovery(last.exit, last.times, failures.length > 1) : missing(server, ability, calmUs);
     this.cluster.stateFact(id, cannotRecover, quitting ?? failure);
-  }
-
-  /** It warns if not. */
-  private mayBlame(role: string): boolean {
-    if (this.setup.invariants.some(({ name }) => name === starts.name)) return true;
-    remark("warning", `a server of ${role} did not recover, which passes only because \`check\` lacks \`starts\``);
-    return false;
   }
 
   private hasOtherPort({ ability, group, members }: Lack): boolean {

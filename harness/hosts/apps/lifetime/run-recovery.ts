@@ -1,5 +1,6 @@
 /** The phases of a simulated run that concern the health of its servers: describing it, and waiting for it after the heal. */
 
+import { classOf } from "../../../observations/allow.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/servers/health.ts";
@@ -7,10 +8,11 @@ import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import { longWatchUs, sendFinalRequestsAgain } from "../../../worlds/servers/long-watch.ts";
 import { awaitValues, proveRoundTrip } from "../../../worlds/servers/service-requests/values.ts";
 import { findCalmFailures } from "../../../worlds/servers/service-requests/without-faults.ts";
-import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
+import { hasLastReads, isEndStillJudged, lateRecovery } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
 import type { Setup } from "../../../worlds/world.ts";
-import { activity, remark } from "../../machine/activity.ts";
+import { activity } from "../../machine/activity.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { StartedApp } from "../hosting.ts";
 import { type Control, confirmedPartOf, repeatRequests, takeAway } from "./control.ts";
 import { describeServers } from "./description.ts";
@@ -270,20 +272,19 @@ export class RunRecovery {
     if (cluster.stop !== undefined) return undefined;
     if (settled.waitingClients.length === 0) return { restarted, failures };
     run.settled = settled;
-    remark(
-      "warning",
+    recordObservation(
+      "stall-circumstance",
       "the system served its clients after the heal, and stopped doing so while the restarted servers were watched",
     );
     return undefined;
   }
 
-  /** Whether clients may wait longer than `settle`. A scenario that states another time than the default has chosen its deadline itself. */
+  /** Whether clients may wait longer than `settle`. A scenario that states that time has chosen its deadline itself. */
   private mayRecoverSlowly(): boolean {
-    const { settleUs } = this.setup.scenario;
-    const defaultUs = this.setup.protocol.world?.settleUs ?? 0;
-    if (!this.hasServers || this.lives === undefined || settleUs < defaultUs) return false;
-    if (this.lives.all.some(({ stability }) => stability.starts > 1)) return true;
-    const hasServed = this.cluster.operations.some(({ outcome }) => outcome === "ok");
-    return settleUs === defaultUs && hasServed;
+    const { hasDefaultSettle, allow } = this.setup.scenario;
+    const isSoft = hasDefaultSettle === true || classOf(lateRecovery, allow) === "allowed";
+    if (!this.hasServers || this.lives === undefined || !isSoft) return false;
+    const hasRestarted = this.lives.all.some(({ stability }) => stability.starts > 1);
+    return hasRestarted || this.cluster.operations.some(({ outcome }) => outcome === "ok");
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
+import type { Observation } from "../../../observations/observation.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { isStartOverdue } from "../../../run/watchers.ts";
 import { causes, explain } from "../../common/client-errors.ts";
@@ -11,7 +12,7 @@ import type { App, Asked } from "../../common/define.ts";
 import { learnFromHttp } from "../../common/run-secrets.ts";
 import type { ContainerRun } from "../../containers/common/platform.ts";
 import type { Machine } from "../../machine/machine.ts";
-import { recordObservation } from "../../machine/observed.ts";
+import { recordMasked } from "../../machine/observed.ts";
 import { printing } from "../../machine/printing.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
@@ -223,7 +224,7 @@ export async function getReady(
   const context = {
     ...asked,
     timeoutMs,
-    warn: (text: string) => recordObservation("weak-requests", readiness.mask(text)),
+    observe: (observation: Observation) => recordMasked(observation, (text) => readiness.mask(text)),
     onHttpMessage: learnFromHttp,
   };
   let activeAtMs = proc.host.elapsed();

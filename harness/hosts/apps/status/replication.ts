@@ -14,8 +14,9 @@ import { countOf } from "../../../text/count.ts";
 import { formatUs } from "../../../text/units.ts";
 import { noteExpiry, waitLimitUs } from "../../../worlds/servers/short-wait.ts";
 import type { Setup } from "../../../worlds/world.ts";
-import { remark } from "../../machine/activity.ts";
-import { cannotRecover, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
+import { recordObservation } from "../../machine/observed.ts";
+import { cannotRecover, recoveryFailure } from "../../machine/restart-invariant.ts";
+import { mayBlame } from "../lifetime/blame.ts";
 import { staysAway } from "../lifetime/servers.ts";
 import type { RolePoller } from "./poller.ts";
 
@@ -42,12 +43,12 @@ export function awaitReplication(setup: Setup, cluster: Cluster, roles: Polled):
   const away = roles.polled.filter((node) => !servers.includes(node));
   const problem = problems.find((one) => !isExcused(one, roles, away));
   if (problem === undefined) {
-    if (problems.length > 0) remark("warning", "a replica did not recover, because it follows a server that stays away");
+    if (problems.length > 0)
+      recordObservation("needs-absent-peer", "a replica did not recover, because it follows a server that stays away");
     return problems.length === 0;
   }
-  if (setup.invariants.some(({ name }) => name === starts.name))
+  if (mayBlame(setup, cluster.role(describe(problem, roles).node)))
     blame(cluster, roles, problem, limitUs + (cluster.earlierWaitUs ?? 0));
-  else remark("warning", "replication did not recover, which passes only because `check` lacks `starts`");
   return false;
 }
 

@@ -9,8 +9,8 @@ import { type FoundApi, hasClass, type Reply, type TriedUrl, type UrlScan } from
 import { shortened } from "../../../text/data.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import type { Operation, RunInfo } from "../../common/define.ts";
-import { remark } from "../../machine/activity.ts";
 import type { Segment } from "../../machine/network/tcp.ts";
+import { recordObservation } from "../../machine/observed.ts";
 import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
 import type { Readiness } from "../startup/readiness.ts";
 import { sleep } from "../timers.ts";
@@ -159,10 +159,12 @@ export class StatusRun {
       void this.roles?.poll(ask);
     });
     if (cluster.stop !== undefined) return;
-    if (healthy === undefined) remark("warning", "no server reported its role, so replication is not checked");
-    for (const [node, { role }] of Object.entries(healthy ?? {}))
-      if (role === "detached")
-        remark("warning", `${node} neither leads nor follows even without faults, so it may have no copy of the data`);
+    if (healthy === undefined && this.options.setup.scenario.servers.length > 1)
+      recordObservation("unchecked-replication", "no server reported its role, so replication is not checked");
+    for (const [node, { role }] of Object.entries(healthy ?? {})) {
+      const text = `${node} neither leads nor follows even without faults, so it may have no copy of the data`;
+      if (role === "detached") recordObservation("unchecked-replica", text, { place: node });
+    }
   }
 
   /** After the clients have recovered. `mayWrite` is false if a write would disturb a check of the final state. */
@@ -180,7 +182,8 @@ export class StatusRun {
     if (refusal === undefined) return;
     const problem = `a connection through ${kept.server} from before the faults stays open, but its writes are refused for good`;
     const consequence = "New connections work, so a client that reconnects only when its connection is closed does not recover";
-    remark("warning", `${problem} (${shortened(this.mask?.(refusal) ?? refusal, 160)}). ${consequence}`);
+    const example = shortened(this.mask?.(refusal) ?? refusal, 160);
+    recordObservation("refused-connection", `${problem}. ${consequence}`, { example, data: { node: kept.server } });
   }
 
   /** Runs the cluster until the task has ended in the client's process. Undefined if the run has ended first. */

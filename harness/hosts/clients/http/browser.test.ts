@@ -89,7 +89,15 @@ it.each([
   const respond = (status: number, i: number) =>
     watch.onResponse("GET", `/items/${i}`, { status, headers: { location: "/login" }, setCookies: [], body: "" });
   respond(first, 9);
-  watch.operation = { isFinal, warn: (text) => warnings.push(text) };
+  watch.operation = { isFinal, observe: ({ text }) => warnings.push(text) };
   later.forEach(respond);
   expect(warnings).toHaveLength(count);
+});
+
+it("accepts redirects to the same path on another server", () => {
+  const [watch, seen] = [new RedirectWatch(), [] as unknown[]];
+  watch.operation = { isFinal: true, observe: (observation) => seen.push(observation) };
+  for (const status of [200, 307, 307, 307])
+    watch.onResponse("PUT", "/keys/a?x", { status, headers: { location: "http://n2/keys/a?x" }, setCookies: [], body: "" });
+  expect(seen).toEqual([]);
 });

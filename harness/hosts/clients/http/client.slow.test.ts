@@ -18,7 +18,7 @@ function runWith(handler: string, fields = "", ...options: string[]) {
     'import { defineApp } from "seedquake/app";',
     `export default defineApp({ roles: { web: { entry: "./web.mjs" } }, connect: "http://web/a", ${fields} });`,
   );
-  write("s.yaml", "app: ./a.app.ts", "runs: 1");
+  write("s.yaml", "app: ./a.app.ts", "runs: 2");
   return run("s.yaml", "--shrink", "none", ...options);
 }
 
@@ -32,10 +32,32 @@ it("waits for a slow first response, for 503, and for the end of a redirect", { 
   expect(said).not.toContain("redirects");
 });
 
-it("accepts a lasting redirect in all clients, with a warning", async () => {
+it("is inconclusive if the URL only redirects", async () => {
   const { status, said } = await runWith(redirect);
-  expect(status, said).toBe(0);
+  expect(status, said).toBe(3);
   expect(said).toContain("only redirects (HTTP 302 to /login)");
+});
+
+it.each([
+  ["a restart", 'existsSync("/data/used") && !globalThis.isFirst', 1],
+  ["some time", "Date.now() - startMs > 4000", 0],
+])("judges an app's own request that gets only redirects after %s", async (_cause, condition, expected) => {
+  write(
+    "login.mjs",
+    'import { existsSync, writeFileSync } from "node:fs"; import { createServer } from "node:http";',
+    'globalThis.isFirst = !existsSync("/data/used"); writeFileSync("/data/used", ""); const startMs = Date.now();',
+    `createServer((q, r) => r.writeHead(${condition} ? 302 : 200, { location: "/login" }).end()).listen(80);`,
+  );
+  write(
+    "login.app.ts",
+    'import { defineApp } from "seedquake/app";',
+    'export default defineApp({ roles: { web: { entry: "./login.mjs" } }, connect: "http://web/a",',
+    "async operate(_op, { connection }) { await connection.request(); } });",
+  );
+  write("login.yaml", "app: ./login.app.ts", "faults: [{ kill: web, at: 2s, for: 100ms }]", "runs: 1");
+  const { status, said } = await run("login.yaml", "--shrink", "none");
+  expect(status, said).toBe(expected);
+  expect(said).toMatch(expected === 1 ? /lasting-redirect is violated/ : /also without faults/);
 });
 
 it.each([

@@ -1,5 +1,6 @@
 /** The client of an HTTP service. It requests one URL and judges the status. A `Visitor` adds the log-in and the round trip. */
 
+import { routeOf } from "../../../text/route.ts";
 import type { BuiltInClient, ClientFunctions, OwnOperation, Target } from "../client.ts";
 import { httpGreeting, listens } from "../greetings.ts";
 import { Agent } from "./agent.ts";
@@ -17,12 +18,12 @@ interface HttpConnection {
 }
 
 /** The query is left out, since that of a login page differs in each run. */
-function redirectWarning({ status, headers }: Response): string {
+function describeRedirect({ status, headers }: Response): string {
   const location = excerpt(headers["location"]?.split("?")[0] ?? "no location", shownLength);
   return `the URL of \`connect\` only redirects (HTTP ${status} to ${location}), and the client does not follow; to test more than the redirect, write a URL that responds with 2xx`;
 }
 
-const unguardedWarning =
+const unguarded =
   "no request needs the log-in to succeed, so the end of a session would not be noticed; write a URL in `connect` that refuses or redirects an anonymous client";
 
 function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnection> {
@@ -43,12 +44,15 @@ function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnecti
       hasStarted = true;
       return true;
     },
-    async learn({ servers, signal, warn, timeoutMs = 0 }): Promise<Habits> {
+    async learn({ servers, signal, observe, timeoutMs = 0 }): Promise<Habits> {
       const response = start.usual ?? (await agent.sendOnNew(servers[0]!, signal));
       const learned = visitor?.learned;
       const isRedirect = classOf(response.status) === 3;
-      if (isRedirect) warn?.(redirectWarning(response));
-      if (target.steps?.login !== undefined && learned?.guard === undefined) warn?.(unguardedWarning);
+      // A round trip tests the service with requests of its own.
+      if (isRedirect && target.steps?.write === undefined)
+        observe?.({ code: "only-redirects", text: describeRedirect(response), place: routeOf("GET", target.requestTarget!) });
+      if (target.steps?.login !== undefined && learned?.guard === undefined)
+        observe?.({ code: "unchecked-sessions", text: unguarded });
       return { usualClass: isRedirect ? 3 : 2, timeoutMs, ...learned };
     },
     connect: async (server, { servers, signal }) => ({

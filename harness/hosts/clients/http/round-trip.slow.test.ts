@@ -136,11 +136,12 @@ it("lets a limit allow losses", async () => {
   expect(status, said).toBe(0);
 });
 
-it("warns of a repetition, which a limit can forbid", async () => {
+it("fails a repetition, unless a limit judges it", async () => {
   expect(await runWith({ MODE: "repeats" })).toMatchObject({
-    status: 0,
-    said: expect.stringMatching(/1 repeated.*warning: .*more often/s),
+    status: 1,
+    said: expect.stringMatching(/1 repeated.*repeated-write is violated.*more often/s),
   });
+  expect((await runWith({ MODE: "repeats" }, { limits: { "repeated-writes": 100 } })).status).toBe(0);
   const { status, said } = await runWith({ MODE: "repeats" }, { limits: { "repeated-writes": 0 } });
   expect([status, said]).toEqual([1, expect.stringContaining("repeated-writes was")]);
 });

@@ -56,7 +56,7 @@ export async function start(
     if (error.isPermanent) throw error;
   }
   const warnings: string[] = [];
-  const learned = await client.learn!({ ...asked, warn: (sentence) => warnings.push(sentence) });
+  const learned = await client.learn!({ ...asked, observe: ({ text }) => warnings.push(text) });
   const context = {
     ...asked,
     server: host,

@@ -28,7 +28,7 @@ const withoutSandbox = (...args: string[]) => startWith(noSandbox, ...args).ende
 const overwrite = `require("node:fs").writeFileSync(${JSON.stringify(mine)}, "changed");`;
 const listen = 'require("node:http").createServer((_, response) => response.end()).listen(Number(process.argv[2] ?? 3000));';
 write("server.cjs", overwrite, listen);
-const workload = ["clients: 1", "workload: { counter: { operations: 2, within: 20ms } }", "check: [starts]", "runs: 1"];
+const workload = ["clients: 1", "workload: { counter: { operations: 2, within: 20ms } }", "check: [invariants]", "runs: 1"];
 const commandRole = '{ cwd: ".", ports: { http: 3000 }, command: (node) => ["node", "server.cjs", node.port()] }';
 
 function app(name: string, role: string, fields = "", ...lines: string[]): string {

@@ -1,12 +1,14 @@
 /**
  * Notices a server that only the simulation's short TCP timeout has freed. It has left its requests without any response while it
  * waited for a peer that is gone for good, and has responded again after the timeout. A server that went on serving needed no timeout.
+ * hosts/apps/stalls.ts then repeats the run with the timeouts of Linux.
  */
 
 import type { NodeId } from "../../../protocol.ts";
 import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { formatUs } from "../../../text/units.ts";
-import { activity, remark } from "../activity.ts";
+import { activity } from "../activity.ts";
+import { recordObservation } from "../observed.ts";
 import { defaultTimeoutMs, type TrafficWatcher } from "./tcp.ts";
 
 /** A program whose socket options give a shorter timeout than this has taken care of a silent peer. */
@@ -21,7 +23,7 @@ export class StallWatcher implements TrafficWatcher {
   /** When the first request since the last response arrived. */
   private waitingSinceMs: number | undefined;
   /** It is due with the next response. */
-  private warning: { readonly text: string; readonly example: string } | undefined;
+  private stall: { readonly text: string; readonly example: string } | undefined;
 
   constructor(ctx: MachineContext) {
     this.ctx = ctx;
@@ -34,8 +36,8 @@ export class StallWatcher implements TrafficWatcher {
 
   onResponse(to: NodeId): void {
     if (!this.counts(to)) return;
-    if (this.warning !== undefined) remark("warning", this.warning.text, 1, { example: this.warning.example });
-    this.warning = undefined;
+    if (this.stall !== undefined) recordObservation("short-tcp-timeout", this.stall.text, { example: this.stall.example });
+    this.stall = undefined;
     this.waitingSinceMs = undefined;
   }
 
@@ -46,8 +48,8 @@ export class StallWatcher implements TrafficWatcher {
     if (waitingSinceMs === undefined || ctx.elapsed() - waitingSinceMs < minStallMs) return;
     const text =
       `a server sent no response until its TCP connection to a peer that was gone timed out after ${formatUs(1_000 * defaultTimeoutMs)}. ` +
-      `Linux takes about ${Math.round(linuxTimeoutMs / 60_000)} minutes; to test with that, set \`network: { stream-timeout: 15m }\``;
-    this.warning ??= { text, example: `${ctx.id} waited for ${peer}` };
+      `Linux takes about ${Math.round(linuxTimeoutMs / 60_000)} minutes`;
+    this.stall ??= { text, example: `${ctx.id} waited for ${peer}` };
   }
 
   private counts(peer: NodeId): boolean {

@@ -13,14 +13,14 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 let count = 0;
 /** The server gives its first request to `handler`, and responds to the others at once. */
-function prepared(handler: string, { path = "/orders", faults = "", check = "responses", signal = "signal" } = {}) {
+function prepared(handler: string, { path = "/orders", faults = "", more = "", signal = "signal", method = "GET" } = {}) {
   const project = join(folder, String(++count));
   writeFiles(project, {
     "server.cjs": `let seen = 0; require("http").createServer((req, res) => { if (seen++) return res.end(); ${handler} }).listen(3000);`,
     "app.js": `import { defineApp } from "seedquake/app";
       export default defineApp({ roles: { api: { entry: "./server.cjs" } },
-        operate: async (op, { signal }) => void (await (await fetch("http://api:3000${path}", { ${signal} })).text()) });`,
-    "test.yaml": `app: ./app.js\nclients: 1\nworkload: { requests: { operations: 4, within: 100ms } }\nsettle: 10s\ncheck: [${check}]\nstrategy: random\nfaults: [${faults}]\n`,
+        operate: async (op, { signal }) => void (await (await fetch("http://api:3000${path}", { method: "${method}", ${signal} })).text()) });`,
+    "test.yaml": `app: ./app.js\nclients: 1\nworkload: { requests: { operations: 4, within: 100ms } }\nsettle: 10s\n${more}\nstrategy: random\nfaults: [${faults}]\n`,
   });
   return prepareFile(join(project, "test.yaml"));
 }
@@ -34,15 +34,21 @@ describe("a request without a response", () => {
     const scenario = await prepared("", { signal });
     const { violation, trace, virtualUs } = await inMacrotask(() => runTraced(scenario, 1));
     expect(violation).toMatchObject({ family: "liveness", check: "responses", data: { node: "api" } });
-    expect(violation!.sentence).toMatch(/^api never responded to GET \/orders, which it received from c1 at /);
+    expect(violation!.sentence).toMatch(/^api never responded to GET \/orders, .*it came from c1 at /);
     expect(trace.at(-1)!.atUs).toBeLessThanOrEqual(virtualUs);
   });
 
-  it("is a warning in a scenario that does not name that check", async () => {
-    expect(await run("", { check: "invariants" })).toMatchObject({
-      verdict: "valid",
-      observations: expect.arrayContaining([{ code: "warning", text: expect.stringContaining("api never responded") }]),
-    });
+  it.each([
+    ["check: [invariants]", "invalid"],
+    ['allow: [{ code: hung-request, at: "GET /orders/*" }]', "valid"],
+    ['allow: [{ code: hung-request, at: "GET /items" }]', "invalid"],
+  ])("with %s is %s", async (more, verdict) => {
+    expect((await run("", { more, path: "/orders/7" })).verdict).toBe(verdict);
+  });
+
+  it("is listed as not tested if its handler may have cancelled it", async () => {
+    const { verdict, observations } = await run('res.once("close", () => {});', { method: "POST" });
+    expect([verdict, observations]).toMatchObject(["valid", [{ code: "possible-long-poll", place: "POST /orders" }]]);
   });
 
   it.each<[string, ...Parameters<typeof prepared>]>([
@@ -52,11 +58,12 @@ describe("a request without a response", () => {
     ["its handler waits for the client to leave", 'req.once("close", () => {});'],
     ["its URL announces a long poll", "", { path: "/events?wait=30" }],
     ["a fault broke its connection", "", { faults: "{ disconnect: api <-> c1, at: 95ms }" }],
+    ["its machine lost power", "", { faults: "{ power-cut: api, at: 95ms, for: 1s }" }],
     ["its process was killed", "", { faults: "{ kill: api, at: 95ms, for: 1s }" }],
   ])("is accepted if %s", async (_, handler, options) => {
     // A restarted server must not hang again.
     const { verdict, operations } = await run(
-      `if (!require("fs").existsSync("/data/seen")) { require("fs").writeFileSync("/data/seen", ""); ${handler} } else res.end();`,
+      `if (!require("fs").existsSync("/data/seen")) { require("fs").writeFileSync("/data/seen", "", { flush: true }); require("fs").fsyncSync(require("fs").openSync("/data")); ${handler} } else res.end();`,
       options,
     );
     expect([verdict, operations.info]).toEqual(["valid", 1]);

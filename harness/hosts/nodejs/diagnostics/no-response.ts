@@ -6,6 +6,7 @@ import type { HungRequest } from "../../../check/servers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { captureStack } from "../../../sim/contract/sites.ts";
 import type { Cluster } from "../../../sim/index.ts";
+import { routeOf } from "../../../text/route.ts";
 import type { AppProcess } from "../app-process.ts";
 
 /** How long a run goes on for a request that is still open. It is longer than the usual timeouts of pools and drivers. */
@@ -19,11 +20,12 @@ interface OpenRequest {
   readonly client: NodeId;
   /** As it arrived: routers change the URL. */
   readonly url: string;
-  /** "GET /orders". */
-  readonly line: string;
+  readonly route: string;
   readonly receivedAtUs: number;
   /** When its connection closed. */
   closedAtUs?: number;
+  /** The result of `mayBeLongPoll` at that time. */
+  mayBeLongPoll?: boolean;
 }
 
 let watch: { readonly cluster: Cluster; readonly open: Map<ServerResponse, OpenRequest> } | undefined;
@@ -43,9 +45,8 @@ export function noteReceived(proc: AppProcess, response: ServerResponse): void {
   const address = request.socket?.remoteAddress?.replace(/^::ffff:/, "");
   const client = address === undefined ? undefined : watch?.cluster.clients.find((id) => proc.host.address(id) === address);
   if (watch === undefined || client === undefined) return;
-  const { method, url = "" } = request;
-  const line = `${method} ${url.replace(/\?.*/, "")}`;
-  watch.open.set(response, { proc, request, client, url, line, receivedAtUs: watch.cluster.nowUs });
+  const { method = "", url = "" } = request;
+  watch.open.set(response, { proc, request, client, url, route: routeOf(method, url), receivedAtUs: watch.cluster.nowUs });
 }
 
 export function recordResponse(response: ServerResponse): void {
@@ -71,10 +72,11 @@ export function noteClosed(response: ServerResponse): void {
   if (current === undefined || entry === undefined) return;
   const closedAtUs = current.cluster.nowUs;
   entry.closedAtUs = closedAtUs;
+  entry.mayBeLongPoll = mayBeLongPoll(response, entry);
   const touch = (): void => {
     if (current.cluster.nowUs > closedAtUs) current.open.delete(response);
   };
-  if (response.headersSent || !entry.request.complete || isLongPoll(response, entry)) current.open.delete(response);
+  if (response.headersSent || !entry.request.complete || isLongPoll(entry)) current.open.delete(response);
   else for (const object of [response, entry.request]) onAccess(object, touch);
 }
 
@@ -97,11 +99,15 @@ function onAccess(object: object, touch: () => void): void {
   }
 }
 
-function isLongPoll(response: ServerResponse, { request, url }: OpenRequest): boolean {
+/** Whether the client has said that it waits for an event. */
+function isLongPoll({ request }: OpenRequest): boolean {
   const { accept = "", prefer = "" } = request.headers;
-  if (accept.includes("text/event-stream") || /\bwait=/.test(String(prefer))) return true;
-  // Weaker evidence counts only for a GET: `POST /subscribe` is an ordinary request, and a logger may listen to every response.
-  return request.method === "GET" && (longPollUrl.test(url) || awaitingClose.has(response) || awaitingClose.has(request));
+  return accept.includes("text/event-stream") || /\bwait=/.test(String(prefer));
+}
+
+/** A handler that listens for its client to leave may then end without a response. `POST /subscribe` is an ordinary request. */
+function mayBeLongPoll(response: ServerResponse, { request, url }: OpenRequest): boolean {
+  return awaitingClose.has(response) || awaitingClose.has(request) || (request.method === "GET" && longPollUrl.test(url));
 }
 
 /** The requests for which an operation timed out, and which the same process still holds. Reading a closed one would count as an access. */
@@ -109,7 +115,7 @@ function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
   return [...watch!.open].flatMap(([response, entry]) => {
     const { proc, request, receivedAtUs, closedAtUs } = entry;
     if (proc.dead) return [];
-    if (closedAtUs === undefined && (response.headersSent || !request.complete || isLongPoll(response, entry))) return [];
+    if (closedAtUs === undefined && (response.headersSent || !request.complete || isLongPoll(entry))) return [];
     const operation = history.find(
       ({ client, timedOut, invokedAtUs, infoAtUs = 0 }) =>
         timedOut === true &&
@@ -125,7 +131,8 @@ function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
         node: proc.host.id,
         client: entry.client,
         operation: operation.id,
-        request: entry.line,
+        route: entry.route,
+        mayBeLongPoll: entry.mayBeLongPoll ?? mayBeLongPoll(response, entry),
         receivedAtUs,
         waitedUs: patienceUs,
       },
@@ -137,6 +144,7 @@ function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
 export function withHungRequests(cluster: Cluster, recording: Recording): Recording {
   const { history, trace, samples = [], states = [], goals, facts } = recording;
   if (cluster.stop !== undefined || stillOpen(history).length === 0) return recording;
+  const isAwaited = (): boolean => stillOpen(history).some((open) => !open.mayBeLongPoll);
   const settled: Recording = {
     ...recording,
     trace: [...trace],
@@ -145,9 +153,9 @@ export function withHungRequests(cluster: Cluster, recording: Recording): Record
     goals: new Set(goals),
     facts: new Set(facts),
   };
-  for (let waitedUs = 0; waitedUs < patienceUs; waitedUs += stepUs) {
+  for (let waitedUs = 0; waitedUs < patienceUs && isAwaited(); waitedUs += stepUs) {
     cluster.linger(stepUs);
-    if (cluster.stop !== undefined || stillOpen(history).length === 0) return settled;
+    if (cluster.stop !== undefined) return settled;
   }
   return { ...settled, hungRequests: stillOpen(history) };
 }

@@ -1,6 +1,6 @@
 /** Sends a server several requests without retrying any. Final requests are retried until one succeeds, so they pass a server that mostly fails. */
 
-import { finalRequestId } from "../../../check/final-requests.ts";
+import { finalRequestId, finalRequestParts } from "../../../check/final-requests.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Op } from "../../../workloads/workload.ts";
@@ -24,6 +24,11 @@ export interface SampleOptions {
   readonly nextOperations: () => readonly Op[];
   /** The index of the operation from which on successes count. Only the kinds that have succeeded are sent, since a follower may refuse writes. */
   readonly firstOperation: number;
+}
+
+/** Whether `sample` has sent the operation. */
+export function isSampled({ id }: { readonly id: string }): boolean {
+  return finalRequestParts(id)?.includes("sample") === true;
 }
 
 /** Undefined unless many requests fail. */

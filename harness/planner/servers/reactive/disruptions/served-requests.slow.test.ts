@@ -38,13 +38,20 @@ describe("a rollout", () => {
     expect(status, said).toBe(1);
   });
 
-  it("only warns of them under failed-requests", async () => {
+  it("fails them without a limit too, and so does the counterexample", async () => {
+    const { status, said } = await rollOut("", "exit", {});
+    expect([status, said]).toEqual([1, expect.stringContaining("allow: [{ code: dropped-request, at: web }]")]);
+    const replayed = await seedquake(`replay ${/\S+counterexample\.yaml/.exec(said)![0]}`);
+    expect([replayed.status, replayed.said]).toEqual([1, expect.stringContaining("dropped-request is violated")]);
+  });
+
+  it("only lists them under failed-requests", async () => {
     const { status, said } = await rollOut("", "exit", { "failed-requests": 0 });
     expect([status, said]).toEqual([0, expect.stringContaining("no-failures-in: [web:restart]")]);
   });
 
   it("fails none if the server finishes them", async () => {
-    const { status, said } = await rollOut("sleep 2");
+    const { status, said } = await rollOut("sleep 2", "exit", {});
     expect(status, said).toBe(0);
   });
 
@@ -60,9 +67,9 @@ describe("a pool", () => {
   const limits = { "no-failures-in": ["db:idle-kill"] };
   const stale = web("", timeout(500_000));
   const checked = web("", timeout(500_000), '(ask("q"), ask("q"))[1]');
-  const warning = /warning: 1 request failed after db had restarted and was ready again \(1 x HTTP 500\).*db:idle-kill/;
+  const warning = /requests failed after db had restarted and was ready again.*db:idle-kill.*1 request; 1 x HTTP 500/;
 
-  it("that hands out a closed connection gets a warning", async () => {
+  it("that hands out a closed connection is listed", async () => {
     const { status, said } = await compose(stale, 1, { supports });
     expect([status, said]).toEqual([0, expect.stringMatching(warning)]);
   });

@@ -6,6 +6,7 @@ import {
   type ServiceDisruptionName,
   serviceDisruptionNames,
 } from "../../../../check/servers/disruptions.ts";
+import type { ContainerTraits } from "../../../../faults/fault.ts";
 import type { NodeId } from "../../../../protocol.ts";
 import { formatUs } from "../../../../text/units.ts";
 import type { ReactivePlan } from "../../../../worlds/scenario.ts";
@@ -59,23 +60,24 @@ function isFailingDependency(service: Service, stack: Stack): boolean {
   return stack.hostFailure?.listeners.includes(service.nodes[0]!) === true && !isFront(service, stack);
 }
 
-/** Whether a new or another replica serves while one stops. */
-function isRolled(service: Service, { containers }: PlanFacts): boolean {
-  const { hasSurge = false, stopsWithReplicas = false } = containers?.[service.nodes[0]!] ?? {};
-  return hasSurge || (hasReplicas(service) && !stopsWithReplicas);
+/** Whether a new or another replica serves while one of these nodes stops. `traits` are those of their containers. */
+export function isRolled(nodes: readonly NodeId[], traits: ContainerTraits | undefined): boolean {
+  return traits?.hasSurge === true || (nodes.length > 1 && traits?.stopsWithReplicas !== true);
 }
+
+const rolls = ({ nodes }: Service, { containers }: PlanFacts): boolean => isRolled(nodes, containers?.[nodes[0]!]);
 
 const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisruption>> = {
   restart: {
     isListed: ({ nodes }, stack) => stopWordOf(stack, nodes[0]!) in stack.items,
     predicate(service, plan) {
-      if (isRolled(service, plan)) return "rolling restart";
+      if (rolls(service, plan)) return "rolling restart";
       if (hasReplicas(service)) return "all stop and start";
       return hasPods(service, plan) ? "is recreated" : "stops and starts";
     },
-    othersShouldServe: isRolled,
+    othersShouldServe: rolls,
     play(run, service) {
-      if (isRolled(service, run.plan)) return restartInTurn(run, service.nodes);
+      if (rolls(service, run.plan)) return restartInTurn(run, service.nodes);
       const action = restartAll(run, service, stopWordOf(run.plan, service.nodes[0]!));
       if ("servers" in action) restartDependents(run, service.nodes);
       return action;
@@ -91,12 +93,12 @@ const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisrupti
     // The restart of a pod has already replaced it.
     isListed: (service, stack) => "recreate" in stack.items && !hasPods(service, stack),
     predicate(service, plan) {
-      if (isRolled(service, plan)) return "each is recreated in turn";
+      if (rolls(service, plan)) return "each is recreated in turn";
       return hasReplicas(service) ? "all are recreated" : "is recreated";
     },
-    othersShouldServe: isRolled,
+    othersShouldServe: rolls,
     play(run, service) {
-      if (!isRolled(service, run.plan)) return restartAll(run, service, "recreate");
+      if (!rolls(service, run.plan)) return restartAll(run, service, "recreate");
       return findExcluded(run, "recreate", service.nodes) ?? restartByHand(run, service.nodes, "recreate");
     },
   },
