@@ -1,11 +1,10 @@
 /** A kind of operation that never succeeds, and a server that never serves again, prevent a pass. */
 
-import type { Campaign } from "./campaign.ts";
 import { expect, it } from "vitest";
 import type { Context, Protocol, Request } from "../protocol.ts";
 import { tiny } from "../run/testing/tiny.ts";
 import { loadScenario } from "../scenario/index.ts";
-import { groupNotes } from "../text/notes.ts";
+import type { Campaign } from "./campaign.ts";
 import { runInProcess } from "./in-process.ts";
 import { campaignOf, runWith, scenarioWith } from "./testing/store.ts";
 import { tinyCatalogue } from "./testing/tiny.ts";
@@ -44,23 +43,54 @@ protocol: tiny
 nodes: 2
 strategy: random
 workload: { unique-ids: { operations: 60, within: 5s } }
-faults: [{ crash: n1, between: handlers, at: 2s, for: ${outage} }]`;
-  const { verdict, notes } = runInProcess(loadScenario(text, "tiny.yaml", catalogue), catalogue, { runs: 1 });
-  expect(verdict).toBe("as expected");
-  return groupNotes(notes).warnings;
+faults: [{ crash: n1, between: handlers, at: 2s, for: ${outage} }]
+${more}`;
+  return runInProcess(loadScenario(text, "tiny.yaml", catalogue), catalogue, { runs: 1 });
 }
 
-it.each(["refuses", "ignores"] as const)("names a server that %s every request after its restart", (response) => {
-  const warnings = warningsOf((id, ms) => (id === "n1" && ms > 2_000 ? response : "serves"));
-  expect(warnings).toEqual([expect.stringContaining('n1 never served "generate" again')]);
+it.each(["refuses", "ignores"] as const)("fails a server that %s every request after its restart", (response) => {
+  const behaviour: Behaviour = (id, ms) => (id === "n1" && ms > 2_000 ? response : "serves");
+  const { failures, notes } = campaignWith(behaviour);
+  expect(failures[0]?.violation.sentence).toContain('n1 never served "generate" again');
+  const line = /allow: .*/.exec(notes!.join("\n"))![0];
+  expect(campaignWith(behaviour, undefined, line).verdict).toBe("as expected");
 });
 
 it.each<[string, Behaviour, string?]>([
   ["recovers late", (id, ms) => (id === "n1" && ms > 2_000 && ms < 4_000 ? "refuses" : "serves")],
+  ["recovers after the plan, but within settle", (id, ms) => (id === "n1" && ms > 2_000 && ms < 7_000 ? "refuses" : "serves")],
   ["was the primary", (id, ms) => (id === (ms < 2_000 ? "n1" : "n2") ? "serves" : "refuses")],
   ["is down until the heal", () => "serves", "3s"],
 ])("does not name a server that %s", (_, behaviour, outage) => {
-  expect(warningsOf(behaviour, outage)).toEqual([]);
+  const { verdict, notes = [] } = campaignWith(behaviour, outage);
+  expect([verdict, notes.filter((note) => note.includes("n1"))]).toEqual(["as expected", []]);
+});
+
+it.each([
+  ["ignores", "", "violation"],
+  ["ignores", "faults: [{ pause: n1, at: 1s, for: 500ms }]", "as expected"],
+  ["refuses", "", "as expected"],
+  ["delays", "", "as expected"],
+])("judges a server that %s every cas, with %j", (response, more, expected) => {
+  const create: Protocol["create"] = (ctx) => {
+    const [values, delayed] = [new Map<unknown, unknown>(), [] as Request[]];
+    return {
+      onMessage() {},
+      onTimer: () => ctx.fail(delayed.shift()!, "too busy"),
+      onRequest(request) {
+        const { f, key, value } = request.op as { f: string; key?: string; value?: number };
+        if (f === "write") values.set(key, value);
+        if (f !== "cas") ctx.reply(request, f === "read" ? (values.get(key) ?? null) : null);
+        else if (response === "refuses") ctx.fail(request, "no cas");
+        else if (response === "delays") ctx.setTimer(`reply ${delayed.push(request)} ${request.id}`, 2_500);
+      },
+    };
+  };
+  const catalogue = tinyCatalogue(create);
+  const text = `protocol: tiny\nnodes: 1\nstrategy: random\nworkload: { register: { operations: 30, within: 3s } }\n${more}`;
+  const { verdict, failures } = runInProcess(loadScenario(text, "tiny.yaml", catalogue), catalogue, { runs: 1 });
+  expect(verdict).toBe(expected);
+  for (const { violation } of failures) expect(violation.sentence).toContain('no operation "cas" ever got a response');
 });
 
 it("does not repeat what runs without a verdict have shown", () => {

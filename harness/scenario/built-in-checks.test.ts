@@ -16,14 +16,17 @@ const raft = protocols.find(({ name }) => name === "raft")!;
 const store: System = {
   ...raft,
   name: "store",
+  options: {},
   invariants: [{ ...raft.invariants[0]!, name: "starts" }],
   world: { ...worldOf(raft), runs: "app", hasCompleteServers: true, settleUs: 20_000_000 },
 };
 const catalogue = { protocols: [raft, store], workloads, faults };
 const workload = "workload: { register: { operations: 4, within: 2s } }";
 const load = (...lines: string[]): Scenario => loadScenario(["app: store", workload, ...lines].join("\n"), "x.yaml", catalogue);
-const explicitOf = (scenario: Scenario): Scenario => asExplicit(scenario, 1, { operations: [], faults: [], healAtUs: 0 }, catalogue);
-const reloaded = (scenario: Scenario): Scenario => loadScenario(writeExplicit(explicitOf(scenario), catalogue), "c.yaml", catalogue);
+const explicitOf = (scenario: Scenario): Scenario =>
+  asExplicit(scenario, 1, { operations: [], faults: [], healAtUs: 0 }, catalogue);
+const reloaded = (scenario: Scenario): Scenario =>
+  loadScenario(writeExplicit(explicitOf(scenario), catalogue), "c.yaml", catalogue);
 const old = ["format: 11", "seed: 1", "plan: []"];
 
 it.each(["responses", "[starts]", "[liveness, contract, starts]"])("keeps the default checks under check: %s", (check) => {

@@ -181,6 +181,11 @@ export class FaultableCluster implements FaultTarget {
     return this.isUp(node) && !this.isTerminating(node) && this.takesRequests(node);
   }
 
+  /** The number of times that it has booted. */
+  incarnationOf(node: NodeId): number {
+    return this.find(node).incarnation;
+  }
+
   /** Whether its process has received SIGTERM and still runs. */
   isTerminating(node: NodeId): boolean {
     return this.find(node).terminating !== undefined;

@@ -34,7 +34,8 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
       noResponseHeadline(run, words) ??
       (run.story !== "servers" ? own : { ...own, operations: evidenceOf(violation, run).operations })
     );
-  if (observedChecks.includes(violation.check) && violation.data?.["operation"] !== undefined) return { ...own, operations: evidenceOf(violation, run).operations };
+  if (observedChecks.includes(violation.check) && violation.data?.["operation"] !== undefined)
+    return { ...own, operations: evidenceOf(violation, run).operations };
   const evidence = run.judgements?.find(({ check }) => check === violation.check)?.evidence;
   if (evidence === undefined) return own;
   const core = evidence.core.map((place) => run.history[place]!);

@@ -175,9 +175,7 @@ describe("a busy server that was restarted", () => {
     ["always-flaky", false],
   ])("fails only if its requests fail more often than without faults: %s", async (trait, fails) => {
     const faults = `faults: [${kill("ids2")}]`;
-    const { outcome } = await simulate(
-      scenario({ roles: { ids: role(`ids2:${trait}`, 2) } }, "given.server", faults),
-    );
+    const { outcome } = await simulate(scenario({ roles: { ids: role(`ids2:${trait}`, 2) } }, "given.server", faults));
     expect(outcome).toMatch(fails ? /many requests failed/ : /^valid$/);
   });
 });

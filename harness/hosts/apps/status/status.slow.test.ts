@@ -77,9 +77,10 @@ describe("after the heal", () => {
     ).toEqual(["detached", "replica"]);
   });
 
-  it("a scenario without `starts` gets a warning", async () => {
-    const { verdict, observations } = await simulate("primary", "check: [linearizable]");
-    expect([verdict, observations]).toMatchObject(["valid", [{ text: expect.stringContaining("replication did not recover") }]]);
+  it("is required whatever `check` names, unless the scenario allows it", async () => {
+    expect((await simulate("primary", "check: [linearizable]")).violation?.check).toBe("starts");
+    const { verdict, observations } = await simulate("primary", "allow: [server-not-recovered]");
+    expect([verdict, observations]).toMatchObject(["valid", [{ code: "server-not-recovered" }]]);
   });
 });
 

@@ -58,7 +58,7 @@ describe("a request without a response", () => {
     ["its handler waits for the client to leave", 'req.once("close", () => {});'],
     ["its URL announces a long poll", "", { path: "/events?wait=30" }],
     ["a fault broke its connection", "", { faults: "{ disconnect: api <-> c1, at: 95ms }" }],
-    ["its machine lost power", "", { faults: "{ power-cut: api, at: 95ms, for: 1s }" }],
+    ["its machine lost power", "", { faults: "{ power-cut: api, at: 1500ms, for: 1s }" }],
     ["its process was killed", "", { faults: "{ kill: api, at: 95ms, for: 1s }" }],
   ])("is accepted if %s", async (_, handler, options) => {
     // A restarted server must not hang again.

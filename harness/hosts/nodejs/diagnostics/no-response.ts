@@ -16,6 +16,8 @@ const longPollUrl = /\/(?:long-?)?(?:poll|polling|subscribe|watch|wait)\b|[?&](?
 
 interface OpenRequest {
   readonly proc: AppProcess;
+  /** A power cut discards the machine with its process, which is never marked as dead. */
+  readonly incarnation: number;
   readonly request: IncomingMessage;
   readonly client: NodeId;
   /** As it arrived: routers change the URL. */
@@ -46,7 +48,9 @@ export function noteReceived(proc: AppProcess, response: ServerResponse): void {
   const client = address === undefined ? undefined : watch?.cluster.clients.find((id) => proc.host.address(id) === address);
   if (watch === undefined || client === undefined) return;
   const { method = "", url = "" } = request;
-  watch.open.set(response, { proc, request, client, url, route: routeOf(method, url), receivedAtUs: watch.cluster.nowUs });
+  const { cluster, open } = watch;
+  const incarnation = cluster.incarnationOf(proc.host.id);
+  open.set(response, { proc, incarnation, request, client, url, route: routeOf(method, url), receivedAtUs: cluster.nowUs });
 }
 
 export function recordResponse(response: ServerResponse): void {
@@ -114,7 +118,8 @@ function mayBeLongPoll(response: ServerResponse, { request, url }: OpenRequest):
 function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
   return [...watch!.open].flatMap(([response, entry]) => {
     const { proc, request, receivedAtUs, closedAtUs } = entry;
-    if (proc.dead) return [];
+    const { cluster } = watch!;
+    if (proc.dead || !cluster.isUp(proc.host.id) || cluster.incarnationOf(proc.host.id) !== entry.incarnation) return [];
     if (closedAtUs === undefined && (response.headersSent || !request.complete || isLongPoll(entry))) return [];
     const operation = history.find(
       ({ client, timedOut, invokedAtUs, infoAtUs = 0 }) =>

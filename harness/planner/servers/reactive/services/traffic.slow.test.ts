@@ -29,7 +29,7 @@ async function run(handler: string, worker: string) {
     },
   );
   const { status, said } = await own.seedquake();
-  expect(status, said).toBe(0);
+  expect(status, said).toBe(said.includes("worker stopped talking") ? 3 : 0);
   const [{ notes, metrics }] = JSON.parse(own.read("reports/summary.json")).campaigns;
   const rows: { service: string; unreached?: object; requests?: { sent: number } }[] = metrics.search.disruptions;
   return { said: said.replace(/\s+/g, " "), notes: notes.join("\n"), rows };
@@ -41,6 +41,7 @@ describe("the pass of a service", () => {
     expect(said).toContain("caused no traffic to db that differed from the background traffic");
     expect(said).toMatch(/worker stopped talking to db.*seed 1: no data in .* after "db: /);
     expect(said).toContain(", but worker stopped talking to db");
+    expect(said).toContain("{ code: unchecked-work, at: worker }");
     expect(said).toContain("not tested: lost writes and background work, disruptions of mail,");
     expect([...new Set(rows.map(({ service }) => service))]).toEqual(["db", "worker", "web"]);
     expect(rows[0]!.unreached).toMatchObject({ hasOtherTraffic: true });
