@@ -31,10 +31,6 @@ export const simulationCodes = {
     class: "gap",
     means: "A program or one of its dependencies has looked for something that the simulation lacks, and has done without it.",
   },
-  "weak-requests": {
-    class: "gap",
-    means: "The requests of the built-in HTTP client test less than they seem to, because they are redirected or need no log-in.",
-  },
   "ignored-record": {
     class: "gap",
     means: "A program has written a line to sdk.jsonl that is not JSON.",
