@@ -64,10 +64,8 @@ it.skipIf(unsupportedPlatform() !== undefined)(
     const { status, out, err } = seedquake("run --workers 1");
     const printed = `${out}${err}`;
     const warnings = printed.match(/warning: .*/g);
-    expect(warnings, printed).toEqual([
-      expect.stringMatching(/delivered more than once.* \(\d+ times in 3 runs, first at seed 1\)$/),
-      expect.stringContaining("the workload requests has no model"),
-    ]);
+    // Both scenarios have this hint, and only the one that does not pass shows it.
+    expect(warnings, printed).toEqual([expect.stringContaining('server.cjs:1: there is no host "$SECRET_HOST"')]);
     const { campaigns, skipped } = summaryIn("reports");
     expect(campaigns.flatMap(({ notes }) => notes)).toEqual(expect.arrayContaining(warnings!));
     expect(skipped).toMatchObject([
@@ -75,7 +73,7 @@ it.skipIf(unsupportedPlatform() !== undefined)(
       { name: "unbuilt", isError: true },
     ]);
     for (const file of ["junit.xml", "summary.json", "summary.md"]) expect(read(`reports/${file}`)).not.toContain("k8f3x9q2w7z5");
-    expect(printed).toContain("2 as expected; 1 could not run; 1 skipped");
+    expect(printed).toContain("1 as expected, 1 inconclusive; 2 could not run");
     expect(status).toBe(3);
   },
 );

@@ -31,7 +31,7 @@ export class RefusedError extends Error {
 export interface RefusalOptions {
   /** A program that catches this refusal is unlikely to have a fallback, so it is never a probe. */
   readonly isNeeded?: boolean;
-  /** The run goes on after a use, also if the process serves already. */
+  /** The run goes on after a use, also if the process serves already, and a probe never explains a failure. */
   readonly continues?: boolean;
 }
 
@@ -46,6 +46,7 @@ export function noteRefusal(proc: AppProcess | undefined, sentence: string, opti
   notice(isUse ? "unsupported-api" : "absent-feature", sentence, line);
   if (isUse && isAllowed(asObservation("unsupported-api", sentence, line))) return;
   if (!isUse) probes.set(proc, [...(probes.get(proc) ?? []), sentence]);
+  if (!isUse && options.continues === true) return;
   recordRefusal(proc, sentence, isUse && options.continues !== true && (options.isNeeded === true || isServing(proc)));
 }
 
