@@ -108,7 +108,7 @@ const knowServers: Readonly<Record<string, string>> = {
   worlds: `create-cluster final-requests last-reads purpose recording scenario schedule-faults simulation
     upgrades/rollouts world drivers/driven-run drivers/reactive drivers/script`,
   planner: "common/context strategies/long-outage variations",
-  scenario: `docs/json-schema docs/reference explicit judge load outline schema strategies text/write user-files
+  scenario: `docs/json-schema docs/reference explicit implied-allowances judge load outline schema strategies text/write user-files
     values/moments values/tolerated-kinds values/versions`,
   run: `alerts failure/reproduce failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
     failure/shrink/simpler failure/shrink/times failure/signature failure/identity kinds metrics/figures
