@@ -1,7 +1,7 @@
 /** Finds the credentials among settings, by their names, their shapes or their place in a command line, a script or a configuration file. */
 
 import { kindOfName, namesCredential, variableNameFor } from "./credential-names.ts";
-import { looksGenerated } from "./ordinary-values.ts";
+import { isCommonWord, isShort, looksGenerated } from "./ordinary-values.ts";
 
 /** Values by name, as in a .env file. */
 export type Variables = Readonly<Record<string, string>>;
@@ -16,6 +16,8 @@ const places: readonly RegExp[] = [
   String.raw`(?<![\w.$?&-])${name}(?=["']?\s*=\s*${value})`,
   String.raw`[?&]${name}(?==(?<bare>[^\s"'&#]+))`,
   String.raw`(?<![\w.$-])${name}(?=(?:["']\s*:\s*|:\s+)${value}\s*(?:$|[,;}#]))`,
+  // An argument in GraphQL, which needs no comma after it.
+  String.raw`(?<![\w.$-])${name}(?=:\s*"(?<double>(?:[^"\\]|\\.)+)"\s*(?:\)|\w+:))`,
   // A directive, an option, an option in a list, and an element of XML.
   String.raw`^${name}\s+${value}\s*(?:$|[;#])`,
   String.raw`(?<!\S)--${name}(?=\s+${value})`,
@@ -97,10 +99,12 @@ export interface PrintedCredential {
 const printedName = /(?<![\w-])([\w-]+)\\?["']?(?:: ?| ?= ?)\\?["']?(?=[^\s"'`\\,;&$*)}\]][^\s"'`\\]{11})/g;
 /** Without quotes, punctuation ends a value, and a call of a function is none. */
 const printedValue = /(?<=["'])[^\s"'`\\]+|(?!\w*\()[^\s"'`\\,;&)}\]]{12,}/y;
+/** The password of a URL, unless a placeholder or a mask has replaced it. */
+const printedPassword = /(:\/\/[^\s:/@"'`]*:)(?![$*{<[])([^\s@/"'`\\]+(?:@[^\s@/?"'`\\,]*)*)@/g;
 
 /**
  * The credentials in a program's output, such as `stripeKey: 'k3x9q7w2z8v4'`, in order and without overlaps. Output has such names for its data
- * too, so only a generated value counts, and no number, such as a fencing token.
+ * too, so only a generated value counts, and no number, such as a fencing token. The password of a URL need not be generated.
  */
 export function printedCredentialsIn(text: string): PrintedCredential[] {
   const named = [...text.matchAll(printedName)].flatMap(({ 0: start, 1: name = "", index }) => {
@@ -111,8 +115,13 @@ export function printedCredentialsIn(text: string): PrintedCredential[] {
     return /[a-z]/i.test(value) && looksGenerated(value) && isCredential(name, value) ? { name, value, at } : [];
   });
   const shaped = [...text.matchAll(shapeInText)].map(({ 0: value, index: at }) => ({ name: "SECRET", value, at }));
+  const passwords = [...text.matchAll(printedPassword)].flatMap(({ 1: start = "", 2: value = "", index }) =>
+    !mayBePassword(value) || isCommonWord(value) || isShort(value) ? [] : { name: "PASSWORD", value, at: index + start.length },
+  );
   const found: PrintedCredential[] = [];
-  for (const one of [...named, ...shaped.filter(({ value }) => looksGenerated(value))].sort((a, b) => a.at - b.at)) {
+  for (const one of [...named, ...passwords, ...shaped.filter(({ value }) => looksGenerated(value))].sort(
+    (a, b) => a.at - b.at,
+  )) {
     const last = found.at(-1);
     if (last === undefined || one.at >= last.at + last.value.length) found.push(one);
   }

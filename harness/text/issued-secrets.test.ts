@@ -27,3 +27,12 @@ it("keeps the names and attributes of cookies, ordinary words and other fields",
   const text = "shop_session_v2 shop-2024-staging international order-2024-000017";
   expect(secrets.mask(text)).toBe(text);
 });
+
+it.each(["base64", "base64url", "hex"] as const)("masks a token in a session that is stored in %s", (encoding) => {
+  for (const before of ["", " ", "  "]) {
+    const stored = Buffer.from(`${before}{"token":"Tb9Vc3Nk7Qr1Ly5"}`).toString(encoding);
+    const [start, end] = secrets.mask(stored).split("***");
+    // A character at each end also depends on the bytes around the token.
+    expect(stored.length - start.length - end.length).toBeGreaterThanOrEqual(19);
+  }
+});

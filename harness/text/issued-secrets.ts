@@ -2,10 +2,14 @@
 
 import { kindOfName } from "./credential-names.ts";
 import { looksGenerated } from "./ordinary-values.ts";
+import { encodings } from "./secret-spellings.ts";
 
 /** A shorter part of a value may be an ordinary word. */
 const shortest = 12;
 const longWord = new RegExp(`[\\w-]{${shortest},}`, "g");
+
+/** In these encodings, a word is again a word. A client may store its session so. */
+const wordEncodings = ["", ":base64", ":base64-1", ":base64-2", ":hex", ":hex-upper"];
 
 const header = /^([\w-]+): *(.{12,})/gm;
 const jsonField = /"([\w-]+)" *: *"([^"]{12,})"/g;
@@ -19,7 +23,7 @@ function credentialsOf(name: string, text: string): string[] {
 
 /** A service may issue a cookie with each response, which would be too many for `Secrets`. */
 export class IssuedSecrets {
-  /** The generated words of the values, by their beginning. */
+  /** The generated words of the values and their encodings, by their beginning. */
   private readonly words = new Map<string, Set<string>>();
 
   get isEmpty(): boolean {
@@ -32,8 +36,11 @@ export class IssuedSecrets {
     const values = named.flatMap(([, name, text]) => credentialsOf(name!, text!));
     // A service stores a value without the escapes of its cookie.
     for (const word of values.flatMap((value) => value.replace(/%[\da-f]{2}/gi, " ").match(longWord) ?? [])) {
-      const start = word.slice(0, shortest);
-      if (looksGenerated(word)) this.words.set(start, (this.words.get(start) ?? new Set<string>()).add(word));
+      if (this.words.get(word.slice(0, shortest))?.has(word) === true || !looksGenerated(word)) continue;
+      for (const spelling of wordEncodings.map((suffix) => encodings[suffix]!(word))) {
+        const start = spelling.slice(0, shortest);
+        this.words.set(start, (this.words.get(start) ?? new Set<string>()).add(spelling));
+      }
     }
   }
 

@@ -84,7 +84,19 @@ function itemsOf(value: string): string[] {
   return [...new Set(items)].filter((item) => item !== value && isSecret(item));
 }
 
-/** The value itself, the password in a URL, the items of a list or a login, and the lines of a PEM key. */
+/** The long generated words in the path and the query of a URL, such as the key of a webhook. A request has them without the host. */
+export function keysInUrl(value: string): string[] {
+  const [, target = ""] = /^[a-z][\w+.-]*:\/\/[^\s/?]*([/?]\S*)$/.exec(value) ?? [];
+  return (target.match(/[\w%+-]{16,}/g) ?? []).filter(looksGenerated);
+}
+
+/** A key in PEM often has "\n" for its line breaks, in JSON or for the program to replace. */
+function linesIn(value: string): string[] {
+  const lines = value.split(value.includes("PRIVATE KEY-----") ? /\n|(?:\\+r)?\\+n/ : "\n");
+  return lines.length > 1 ? lines : [];
+}
+
+/** The value itself, the password and the keys in a URL, the items of a list or a login, and the lines of a PEM key. */
 export function partsOf(name: string, value: string): SecretPart[] {
   if (/^(?:true|false|none|null)$/i.test(value)) return [];
   const password = /^[a-z][\w+.-]*:\/\/[^:/@]*(?:@[\w.-]+(?=:[^/]*@))?:(.{4,})@/.exec(value)?.[1];
@@ -94,7 +106,6 @@ export function partsOf(name: string, value: string): SecretPart[] {
   // Drivers hold the password without its escapes.
   const decoded = (text: string): string => new URLSearchParams(`p=${text.replace(/[&+]/g, encodeURIComponent)}`).get("p")!;
   const part = (suffix: string, text: string, isCredential = true): SecretPart => ({ suffix, text, isCredential });
-  const lines = value.includes("\n") ? value.split("\n") : [];
   const escaped = password ?? (isNamed ? value : "");
   return [
     ...(decoded(escaped) === escaped ? [] : [part(".decoded-password", decoded(escaped))]),
@@ -102,7 +113,8 @@ export function partsOf(name: string, value: string): SecretPart[] {
     ...(password === undefined ? [] : [part(".password", password)]),
     ...(user === undefined ? [] : [part(".user", user)]),
     ...(isNamed && !/\n|^\w+:\/\/|-----/.test(value) ? itemsOf(value).map((item, i) => part(`.item${i + 1}`, item)) : []),
-    ...lines.flatMap((line, i) => (line.length >= shortestPart ? part(`.line${i + 1}`, line, isNamed) : [])),
+    ...keysInUrl(value).map((key, i) => part(`.key${i + 1}`, key, isNamed)),
+    ...linesIn(value).flatMap((line, i) => (line.length >= shortestPart ? part(`.line${i + 1}`, line, isNamed) : [])),
   ].flatMap(withPieces);
 }
 

@@ -221,3 +221,25 @@ it("does not mask the single words of a phrase or a document", () => {
   const { mask } = new Secrets([{ PASSPHRASE: "purchase the warehouse", CREDENTIALS: '{"type":"service_account"}' }]);
   expect(mask("a purchase by a service_account")).toBe("a purchase by a service_account");
 });
+
+it.each(["SLACK_WEBHOOK_URL", "RPC_URL"])("masks the key in the path of %s, which a request has without the host", (name) => {
+  const secrets = new Secrets([{ [name]: "https://partner.example/incoming-notifications/v2/k3x9q7w2z8v4b6n8?wait=true" }]);
+  const request = "POST /incoming-notifications/v2/k3x9q7w2z8v4b6n8?wait=true";
+  expect(secrets.mask(request)).toBe(`POST /incoming-notifications/v2/$${name}?wait=true`);
+  expect(secrets.resolve(secrets.refer(request), missing)).toBe(request);
+});
+
+it("masks the lines of a private key whose line breaks were escaped", () => {
+  const key = `-----BEGIN PRIVATE KEY-----\n${"Bc3kmpQr".repeat(8)}\n${"Dg7wxyLm".repeat(3)}\n-----END PRIVATE KEY-----\n`;
+  for (const value of [key.replaceAll("\n", "\\n"), JSON.stringify({ type: "service", private_key: key })])
+    expect(leaksIn(new Secrets([{ ACCOUNT: value }]).mask(inspect({ key })), "Bc3kmpQr Dg7wxyLm")).toEqual([]);
+});
+
+it("masks the password of a printed URL that it does not know", () => {
+  const { mask } = new Secrets([], { hidesTokens: "always" });
+  expect(mask("to postgres://shop:Summer2024@db:5432/shop and redis://:P@k3x9q7@cache")).toBe(
+    "to postgres://shop:***@db:5432/shop and redis://:***@cache",
+  );
+  const others = 'pg://postgres:postgres@db pg://a:$DB_PASSWORD@db http://api:3000/@anna {"url":"http://api:3000","to":"a@b"}';
+  expect(mask(others)).toBe(others);
+});

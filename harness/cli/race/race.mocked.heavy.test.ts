@@ -560,6 +560,22 @@ describe("a race file", () => {
     expect((await type({}, "replay", payFile, "--seed", "3")).err).toContain("--seed: this option does not apply");
   });
 
+  it("is recognized by a route with a secret, which is in no file's name", async () => {
+    writeFileSync(".env", "HOOK_SECRET=open-sesame-door");
+    const route = "POST /hooks/open-sesame-door";
+    const result = { findings: [findingOf(route)], coverage: coverageOf(route) };
+    await race(result, "--save");
+    expect(readdirSync(".", { recursive: true }).join()).not.toContain("sesame");
+    const file = join("scenarios/regressions", readdirSync("scenarios/regressions")[0]);
+    expect(read(file)).toContain("POST /hooks/{{secret:HOOK_SECRET}}");
+    expect((await race(result)).out).not.toContain("was not raced");
+    expect((await type({ coverage: coverageOf(route) }, "replay", file)).out).toContain("1 was raced");
+    await race(result, "--shard", "1/1", "--out", "shard");
+    rmSync(".env");
+    const merged = await type({}, "merge", "shard");
+    expect([merged.status, merged.out.includes("was not raced")]).toEqual([1, false]);
+  });
+
   it("is saved once, for `race` and not for `run`", async () => {
     await race(found, "--save");
     expect((await race(found, "--save")).out).toContain("scenarios/regressions/POST-orders-id-pay.race.json already exists");

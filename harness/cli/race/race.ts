@@ -139,7 +139,7 @@ async function race(typed: Invocation, flags: RaceFlags): Promise<number> {
   const bail = flags.bail === true ? bailOf(reports.baselineEntries) : undefined;
   const search = { saved: saved.map((one) => one.race), isReplay: false, timeMs: flags.time, bail, shard, consent };
   const { result, wallMs } = await runTests(typed, secrets, search, log);
-  if (shard === undefined) return reports.write(invocation, withMissedRaces(result, saved), wallMs, log);
+  if (shard === undefined) return reports.write(invocation, withMissedRaces(result, secrets.savedAsReported(saved)), wallMs, log);
   writeShardFile(logs, { shard, invocation, result, wallMs });
   const note = `this is shard ${shard.index} of ${shard.of}; \`seedquake merge\` gives the verdict of all shards`;
   return reports.write(invocation, { ...result, notes: [note, ...result.notes] }, wallMs, log);

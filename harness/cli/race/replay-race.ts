@@ -4,6 +4,7 @@ import { inFolder } from "../../report/index.ts";
 import { inFreeFolder } from "../../report/reported-run.ts";
 import { visible } from "../../report/words/text.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
+import { routesOf } from "../../web/test-suites/findings.ts";
 import { onConsole } from "../consent.ts";
 import { folderToWrite } from "../reports-folder.ts";
 import { out, write } from "../terminal.ts";
@@ -45,7 +46,8 @@ export async function replayRace(file: string, flags: { readonly out: string; re
   out(visible(`racing ${race.route} in ${testName(race.test)}, with ${commandLineOf(invocation)}`));
   const { result: whole, wallMs } = await runTests(typed, secrets, { saved: [race], isReplay: true, consent }, log);
   // The other routes were left out on purpose.
-  const operations = whole.coverage.operations.filter(({ name }) => name === race.route || name === race.partner?.route);
+  const routes = routesOf(secrets.asReported(race));
+  const operations = whole.coverage.operations.filter(({ name }) => routes.includes(name));
   const result = withObservedProblem(invocation, { ...whole, uncalled: undefined, coverage: { ...whole.coverage, operations } });
   const campaign = campaignOf(invocation, result, wallMs);
   // Folders of their own keep the reports of `race` as they are.

@@ -4,12 +4,13 @@
  */
 
 import { readProjectEnvFiles } from "../../hosts/common/env-files.ts";
-import { environmentSecrets, rememberSecrets } from "../../project/output-mask.ts";
+import { environmentSecrets, maskOutput, rememberSecrets } from "../../project/output-mask.ts";
 import { credentialsAround, typedName, withVariables } from "../../project/secret-variables.ts";
 import { maskingOf, type ScenarioSecrets, withoutSecrets } from "../../run/secrets.ts";
 import { credentialsInData, type Variables } from "../../text/credentials.ts";
 import { mapTexts } from "../../text/masked-values.ts";
 import { type Mask, printedSettingsIn, Secrets } from "../../text/secrets.ts";
+import { routesOf } from "../../web/test-suites/findings.ts";
 import type { SavedRace, SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 import { UsageError } from "../usage.ts";
 import type { Invocation } from "./flags.ts";
@@ -67,7 +68,8 @@ export class RaceSecrets {
   };
 
   private maskingFor(names: readonly string[]): ScenarioSecrets {
-    return maskingOf(this.variables, { names, learned: [...this.printed.values()], mayHaveOthers: true });
+    // A credential in a route is no name. Otherwise it would be in the names of files, and a baseline would not have the route of the result.
+    return maskingOf(this.variables, { names: names.map(maskOutput), learned: [...this.printed.values()], mayHaveOthers: true });
   }
 
   maskFinding(finding: SuiteFinding): SuiteFinding {
@@ -93,6 +95,16 @@ export class RaceSecrets {
   resolveRace(race: SavedRace, onMissing = (id: string): string => id): SavedRace {
     const secrets = new Secrets(this.referable);
     return mapTexts(race, (text) => secrets.resolve(text, (id) => process.env[id] ?? onMissing(id)));
+  }
+
+  /** A saved race with `$NAME` in place of its references, as a masked result has its routes and tests. */
+  asReported(race: SavedRace): SavedRace {
+    const resolved = this.resolveRace(race, (id) => `$${id.replace(/\W.*/, "")}`);
+    return mapTexts(resolved, this.maskingFor([...routesOf(resolved), resolved.test.file]).all.mask);
+  }
+
+  savedAsReported<Saved extends { readonly race: SavedRace }>(saved: readonly Saved[]): Saved[] {
+    return saved.map((one) => ({ ...one, race: this.asReported(one.race) }));
   }
 }
 

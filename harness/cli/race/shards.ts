@@ -16,6 +16,7 @@ import type { Invocation } from "./flags.ts";
 import { withMissedRaces } from "./observed.ts";
 import { readSavedRaces } from "./race-file.ts";
 import { RaceReports, type ReportFlags } from "./reports.ts";
+import { RaceSecrets } from "./secrets.ts";
 
 /** Incremented whenever `SuiteResult` changes. The file only passes from the shards to `merge`, which have the same version. */
 const format = 2;
@@ -106,5 +107,6 @@ export function mergeShards(files: readonly string[], flags: ReportFlags): numbe
     isInterrupted: results.some(({ isInterrupted }) => isInterrupted),
   };
   const wallMs = Math.max(...shards.map((one) => one.wallMs));
-  return reports.write(invocation, withMissedRaces(result, readSavedRaces()), wallMs, "the tests.log of each shard");
+  const saved = new RaceSecrets(invocation).savedAsReported(readSavedRaces());
+  return reports.write(invocation, withMissedRaces(result, saved), wallMs, "the tests.log of each shard");
 }

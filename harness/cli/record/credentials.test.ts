@@ -3,6 +3,7 @@ import { afterEach, expect, it, vi } from "vitest";
 import { forgetSecrets } from "../../project/output-mask.ts";
 import { withVariables } from "../../project/secret-variables.ts";
 import { leaksIn, secretArbitrary } from "../../text/testing/leaks.ts";
+import { credentialsOf } from "../../web/races/requests/credentials.ts";
 import { type Recording, readRecording } from "../../web/races/requests/har.ts";
 import { withoutCredentials } from "./credentials.ts";
 
@@ -57,4 +58,17 @@ it("stores no credential, restores those that were given, and keeps the links of
     expect(user.request).toMatchObject({ url: `/users/${standIn}`, headers: { authorization: `Basic ${basic}` } });
     expect(new URLSearchParams(user.request.text).get("password")).toBe(other);
   }
+});
+
+it.each([
+  'email: "a@b.test", password: "plum-tree!"',
+  'password:"plum-tree!" email:"a@b.test"',
+])("finds the password among the GraphQL arguments %s", (list) => {
+  const recorded = [post("/graphql", {}, JSON.stringify({ query: `mutation { login(${list}) { id } }` }))];
+  const { entries, typed } = withoutCredentials(recorded, []);
+  expect(JSON.stringify(entries)).not.toContain("plum-tree");
+  vi.stubEnv(typed[0].variable, "plum-tree!");
+  expect(withVariables(entries, missing)).toEqual(recorded);
+  const { exchanges } = readRecording({ log: { entries: recorded } }) as Recording;
+  expect(credentialsOf(exchanges)).toEqual([{ HAR_QUERY_PASSWORD: "plum-tree!" }]);
 });

@@ -5,6 +5,7 @@ import escapeRegExp from "escape-string-regexp";
 import { credentialsAmong, type Variables } from "../../../text/credentials.ts";
 import { orElse } from "../../../text/or-else.ts";
 import { looksGenerated } from "../../../text/ordinary-values.ts";
+import { keysInUrl } from "../../../text/secret-spellings.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import type { Codebase } from "./codebase.ts";
 
@@ -15,11 +16,12 @@ const decoded = (value: string): string => (isPemInBase64(value) ? Buffer.from(v
 /** The variables with a stand-in for each credential that the mask hides everywhere. An ordinary value, such as `postgres`, stays. */
 export function withStandIns(base: Codebase, variables: Variables): Variables {
   const everywhere = new Secrets(credentialsAmong(Object.entries(variables))).distinctive;
+  const urlKeys = Object.values(variables).flatMap(keysInUrl);
   const replaceKey = keyReplacer(base, Object.values(variables).map(decoded));
   const replace = (name: string, value: string): string => {
     const found = [...everywhere, ...credentialsAmong([[name, value]])].flatMap((one) => Object.values(one));
     // A document keeps its structure, and only the credentials in it are replaced.
-    const secrets = found.filter((text) => !/^\{"|-----/.test(text) && isMasked(text) && !isChoice(base, text));
+    const secrets = [...found, ...urlKeys].filter((text) => !/^\{"|-----/.test(text) && isMasked(text) && !isChoice(base, text));
     const longestFirst = secrets.sort((a, b) => b.length - a.length).map(escapeRegExp);
     const pattern = new RegExp(longestFirst.join("|") || "(?!)", "g");
     const parts = decoded(value).split(pemBlock);
@@ -38,8 +40,16 @@ function isChoice(base: Codebase, text: string): boolean {
   return base.code.some((path) => comparison.test(base.text(path)));
 }
 
-/** It keeps what an app may check: the length, the signs, the classes of the characters, and the prefix of a key, such as `sk_live_`. */
+/**
+ * It keeps what an app may check: the length, the signs, the classes of the characters, the prefix of a key, such as `sk_live_`, and the scheme
+ * and the host of a URL. A generated word in the host may be the key.
+ */
 function standInFor(secret: string): string {
+  const [, scheme, login = "", host = "", target = ""] = /^(\w+:\/\/)([^/?]*@)?([^/?]*)(.*)$/s.exec(secret) ?? [];
+  if (scheme !== undefined) {
+    const keptHost = host.replace(/[\w-]+/g, (word) => (looksGenerated(word) ? standInFor(word) : word));
+    return scheme + standInFor(login) + keptHost + standInFor(target);
+  }
   const [prefix = ""] = /^(?:[a-z]{2,6}[_-]){1,2}(?=[\w-]{12})|^base64:/.exec(secret) ?? [];
   const kept = looksGenerated(secret.slice(prefix.length)) ? prefix : "";
   const rest = secret.slice(kept.length).replace(/%[\dA-F]{2}|[\p{L}\d]/gu, (character, at: number) => {

@@ -87,6 +87,19 @@ describe("the environment", () => {
     });
   });
 
+  it("keeps the scheme and the host of a URL with a key", () => {
+    const example = {
+      SLACK_WEBHOOK_URL: "https://hooks.chat.test/plum/k3x9q7w2z8v4",
+      ALERT_WEBHOOK: "https://k3x9q7w2z8.chat.test:8443",
+      RPC_URL: "https://rpc.test/v2/k3x9q7w2z8v4b6n8",
+    };
+    expect(valuesOf(example)).toMatchObject({
+      SLACK_WEBHOOK_URL: "https://hooks.chat.test/bcde/a8c1e3a5c7e9",
+      ALERT_WEBHOOK: "https://a2c4e6a8c1.chat.test:8443",
+      RPC_URL: "https://rpc.test/v2/a2c4e6a8c1e3a5c7",
+    });
+  });
+
   it("keeps an ordinary password, and a word by which the code selects something", () => {
     const example = { MAIL_PASSWORD: "postgres", ADMIN_PIN: "1234", AUTH: "keycloak" };
     expect(valuesOf(example, { "auth.js": 'if (process.env.AUTH === "keycloak") connect();' })).toMatchObject(example);

@@ -1,7 +1,7 @@
 /** Finds the passwords, tokens and keys that the requests of a HAR file carry. */
 
 import { namesCredential } from "../../../text/credential-names.ts";
-import { hasCredentialShape, type Variables } from "../../../text/credentials.ts";
+import { credentialsInData, hasCredentialShape, type Variables } from "../../../text/credentials.ts";
 import { isIdempotencyKey } from "../call.ts";
 import type { Exchange } from "./har.ts";
 
@@ -38,6 +38,10 @@ export function credentialsOf(exchanges: readonly Exchange[]): Variables[] {
     for (const cookie of response.cookies ?? []) visit(/=([^;]*)/.exec(cookie)?.[1], "cookie");
   }
   for (const value of names.keys()) if (!before.has(value) && !requests.includes(value)) names.delete(value);
+  // A field may have a credential inside it, as a GraphQL query does.
+  const fields = exchanges.flatMap(({ request }) => [...fieldsOf(request.text ?? "")]);
+  for (const [name, value] of fields.flatMap(([, field]) => credentialsInData(field)).flatMap((one) => Object.entries(one)))
+    if (!names.has(value)) names.set(value, `HAR_${name.toUpperCase()}`);
   return [...names].map(([value, name]) => ({ [name]: value }));
 }
 
