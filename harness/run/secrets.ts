@@ -93,7 +93,7 @@ const identifierFields = wordsIn(
 /** Other keys come from the system, as those of a count by the names of facts do. */
 const isFieldName = (key: string): boolean => /^[a-z]{1,12}(?:[A-Z][a-z]+)*$/.test(key);
 
-/** A copy of a task's result without secrets. The operations of a plan keep references to them, so that it can be replayed. */
+/** A copy of a task's result without secrets. The operations and faults of a plan keep references to them, so that it can be replayed. */
 export function withoutSecrets<Result>(result: Result, { all, given, hasOwn }: ScenarioSecrets): Result {
   if (all.isEmpty) return result;
   const masksFor = (opaque: "searched" | "dropped") => ({
@@ -107,10 +107,10 @@ export function withoutSecrets<Result>(result: Result, { all, given, hasOwn }: S
     if (typeof value === "string") return identifierFields.has(key) && mayBeIdentifier(value) ? value : masks.other.text(value);
     if (Array.isArray(value)) return value.map((item) => visit(item, key, masks));
     if (!isPlainObject(value)) return value;
-    if (key === "scenario") return withOperations(value as unknown as Scenario, given.refer);
+    if (key === "scenario") return withPlan(value as unknown as Scenario, given.refer);
     // Paths and hashes of installed files, which later runs compare with their own.
     if (key === "inputs" && "processor" in value) return value;
-    if ("healAtUs" in value && "operations" in value) return mapOperations(value as unknown as Plan, given.refer);
+    if ("healAtUs" in value && "operations" in value) return mapPlan(value as unknown as Plan, given.refer);
     return Object.fromEntries(
       Object.entries(value).map(([name, field]) => [
         isFieldName(name) ? name : all.mask(name),
@@ -122,33 +122,32 @@ export function withoutSecrets<Result>(result: Result, { all, given, hasOwn }: S
 }
 
 /**
- * A counterexample with the secrets that its operations refer to.
+ * A counterexample with the secrets that its plan refers to.
  * @throws SecretError if one of them no longer exists.
  */
 export function withSecrets(scenario: Scenario, catalogue: Catalogue): Scenario {
-  if (!JSON.stringify(scenario.explicit?.plan.operations ?? []).includes("{{secret:")) return scenario;
+  if (!JSON.stringify(scenario.explicit?.plan ?? {}).includes("{{secret:")) return scenario;
   const secrets = secretsOf(scenario, catalogue).given;
   const onMissing = (id: string): never => {
     throw new SecretError(
-      `${scenario.file}: an operation refers to {{secret:${id}}}, but that value is in no env file, HAR file, setting or variable of the environment; restore it there, or replace the reference with the value`,
+      `${scenario.file}: the plan refers to {{secret:${id}}}, but that value is in no env file, HAR file, setting or variable of the environment; restore it there, or replace the reference with the value`,
       "unknown-name",
     );
   };
-  return withOperations(scenario, (text) => secrets.resolve(text, onMissing));
+  return withPlan(scenario, (text) => secrets.resolve(text, onMissing));
 }
 
-function withOperations(scenario: Scenario, change: Mask): Scenario {
+function withPlan(scenario: Scenario, change: Mask): Scenario {
   const { explicit } = scenario;
-  return explicit === undefined
-    ? scenario
-    : { ...scenario, explicit: { ...explicit, plan: mapOperations(explicit.plan, change) } };
+  return explicit === undefined ? scenario : { ...scenario, explicit: { ...explicit, plan: mapPlan(explicit.plan, change) } };
 }
 
-function mapOperations(plan: Plan, change: Mask): Plan {
+function mapPlan(plan: Plan, change: Mask): Plan {
   const operations = plan.operations.map((planned) => {
     const op = mapTexts(planned.op, change);
     // The name of an operation is the workload's own word, unless it is a method with a path.
     return { ...planned, op: planned.op.f.includes(" ") ? op : { ...op, f: planned.op.f } };
   });
-  return { ...plan, operations };
+  // A fault may be aimed at a request, which it names in the same way.
+  return { ...plan, operations, faults: mapTexts(plan.faults, (text) => (text.includes(" ") ? change(text) : text)) };
 }

@@ -10,7 +10,7 @@ import { learnFromHttp } from "./run-secrets.ts";
 type Recording = ReturnType<World["run"]>;
 
 /** The fields of trace records that hold what programs print, send, store or return. */
-const said = ["message", "more", "name", "request", "data", "value", "text", "result", "error", "output", "sentence"];
+const said = ["message", "more", "name", "request", "data", "value", "text", "result", "error", "output", "sentence", "page"];
 
 /**
  * The responses in the history stay as they are until the checkers have judged them: see run/secrets.ts. Observations keep the `names` of

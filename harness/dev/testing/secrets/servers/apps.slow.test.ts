@@ -8,6 +8,7 @@ import { project } from "../../../../hosts/live/testing/project.ts";
 import { expectNoLeaks, forms, secretsFor, watchForLeaks } from "../leaky-project.ts";
 
 const [simulated, live, page, client, liveClient] = [project(), project(), project(), project(), project()];
+const calling = project();
 const [compose, chart] = [composeProject(), composeProject()];
 const workload = { "unique-ids": { operations: 2, within: "300ms" } };
 
@@ -174,4 +175,16 @@ it("a chart with passwords among its values", async () => {
   const kubernetes = { chart: "./chart", values: ["./own.yaml"] };
   chart.write("s.yaml", JSON.stringify({ kubernetes, images: ["./images.tar"], workload: { "exit-status": {} }, runs: 1 }));
   await expectNoLeaks(chart, secrets);
+});
+
+it("a server that calls a URL with a key", async () => {
+  const secrets = secretsFor(6, ["RPC"], true);
+  const serving = (code) => `import { createServer } from "node:http";
+    createServer(async (_, response) => { ${code} response.end("same"); }).listen(3000);`;
+  calling.write(".env", `RPC_URL=http://partner:3000/v2/${secrets.RPC}`);
+  calling.write("server.js", serving("await fetch(process.env.RPC_URL);"));
+  calling.write("partner.js", serving(""));
+  calling.write("s.app.js", appWith('entry: "./server.js" }, partner: { entry: "./partner.js"'));
+  calling.write("s.yaml", JSON.stringify({ app: "./s.app.js", workload, runs: 1 }));
+  await expectNoLeaks(calling, secrets);
 });
