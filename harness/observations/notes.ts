@@ -43,8 +43,7 @@ export function observationNotes(
   allow: readonly Allowance[] | undefined,
   isPass: boolean,
 ): string[] {
-  const isShown = (one: Classified): boolean =>
-    one.hasDecided !== true && (!isPass || one.class !== "hint" || one.code === "warning");
+  const isShown = (one: Classified): boolean => one.hasDecided !== true && (!isPass || one.class !== "hint");
   const notes = Object.keys(results).flatMap((name) =>
     notesOfClass(observations.filter((one) => one.class === name && isShown(one))),
   );

@@ -18,12 +18,12 @@ it("makes the control runs again only for a run with another digest", () => {
   const controlled: number[] = [];
   const confirm: Prepared["kind"]["confirm"] = (_prepared, seed, recording) => {
     controlled.push(seed);
-    return { ...recording, observations: [{ code: "warning", text: `control of ${seed}` }] };
+    return { ...recording, observations: [{ code: "possible-cause", text: `control of ${seed}` }] };
   };
   const prepared = { ...usual, kind: { ...usual.kind, confirm } };
   const made: Corrections[] = [];
   const { digest } = runOnce(prepared, 1, { onCorrections: (one) => made.push(one) });
-  expect(made).toEqual([{ digest, observations: [{ code: "warning", text: "control of 1" }] }]);
+  expect(made).toEqual([{ digest, observations: [{ code: "possible-cause", text: "control of 1" }] }]);
 
   const remarksOf = (seed: number) => runTraced(prepared, seed, { corrections: made[0] }).observations?.map((one) => one.text);
   expect([remarksOf(1), remarksOf(2)]).toEqual([["control of 1"], ["control of 2"]]);

@@ -4,7 +4,7 @@ import type { PlayedRecording } from "../../worlds/world.ts";
 import { masked } from "./masked-recording.ts";
 
 it("keeps the name of a server in a remark, although a secret is a part of it", () => {
-  const observations = [{ code: "warning", text: "inventory-db-0 cannot open inventory" }] as const;
+  const observations = [{ code: "possible-cause", text: "inventory-db-0 cannot open inventory" }] as const;
   const recording: Partial<PlayedRecording> = { trace: [], history: [], observations };
   const { mask } = new Secrets([{ DB: "inventory" }]);
   const textWith = (names: string[]): string => masked(recording as PlayedRecording, mask, names).observations![0]!.text;

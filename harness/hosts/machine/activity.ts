@@ -1,11 +1,10 @@
 /** Counts what the machines of a run do, for Linux servers: their facts, log patterns, covered code and work. */
 
-import type { ObservedDetails } from "../../observations/observation.ts";
 import { hashText } from "../../sim/core/chance.ts";
 import type { ConnectionAttempt, HalfOpenConnection, ServerActivity } from "../../sim/servers/activity.ts";
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
 import { AssertionTally } from "./assertion-tally.ts";
-import { recordObservation, withoutObservations } from "./observed.ts";
+import { withoutObservations } from "./observed.ts";
 
 /** The usual CPU time of each, in µs. The first is that of a NATS cluster. */
 const costUs = { event: 120, start: 20_000 } as const;
@@ -133,8 +132,4 @@ export function withoutActivity<T>(work: () => T, { keepsObservations = false } 
   } finally {
     ({ activity, isNested } = outer);
   }
-}
-
-export function remark(kind: "warning" | "exit", text: string, times = 1, more: ObservedDetails = {}): void {
-  recordObservation(kind === "exit" ? "unplanned-exit" : "warning", text, { times, ...more });
 }

@@ -48,5 +48,4 @@ export const processCodes = {
     class: "excused",
     means: "A process ended although no fault ended it, in a way that the rule for crashes excuses.",
   },
-  warning: { class: "hint", means: "Something else." },
 } as const satisfies CodeRows;

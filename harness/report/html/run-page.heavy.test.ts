@@ -67,7 +67,7 @@ describe("the page of a failure", () => {
   });
 
   it("shows a warning with its example", () => {
-    const observations = [{ code: "warning", text: "a server has waited", example: "n1 for n2" }] as const;
+    const observations = [{ code: "possible-cause", text: "a server has waited", example: "n1 for n2" }] as const;
     const page = runPage({ ...reported, run: { ...reported.run, observations } }, setting);
     expect(json(page)).toContain("a server has waited (n1 for n2)");
   });

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { Suite } from "../../campaign/campaign.ts";
-import { notTested, unplannedExit, warning } from "../../text/notes.ts";
+import { listed, notTested, warning } from "../../text/notes.ts";
 import { suitePage } from "../html/suite-page.ts";
 import { expected, scenario, setting, valid, violated } from "../testing/sample.ts";
 import { parseStrictXml, type XmlNode } from "../testing/well-formed.ts";
