@@ -17,6 +17,6 @@ start-offsets: { tab2: 6ms, tab3: 5ms, server: 0s }
 ending: quiet-first
 heal: 2.16s
 faults:
-  - { name: kill, kill: storage-commit, between: handlers, when: { fact: storage-commit, nth: 1, from: 1500ms }, for: 1ms }
+  - { name: between-writes, kill: storage-commit, between: handlers, when: { fact: storage-commit, nth: 1, from: 1500ms }, for: 1ms }
 plan:
   - { id: o4, client: c1, at: 1s, f: add, replica: tab2, item: darkYak }

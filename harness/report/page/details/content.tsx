@@ -13,13 +13,20 @@ import { formatPeriod } from "../ui/time.ts";
 
 type Rows = readonly (readonly [name: string, value: string])[];
 
+/** In characters. A longer name may wrap. */
+const longestUnbroken = 22;
+
 export function Fields({ list }: { readonly list: Rows }): JSX.Element {
   return (
     <table class="contents">
       <tbody>
         {list.map(([name, value], i) => (
           <tr key={i}>
-            {name !== "" && <th scope="row">{name}</th>}
+            {name !== "" && (
+              <th scope="row" class={name.length <= longestUnbroken ? "unbroken" : undefined}>
+                {name}
+              </th>
+            )}
             <td colSpan={name === "" ? 2 : 1}>{value}</td>
           </tr>
         ))}
