@@ -25,6 +25,26 @@ function prepared(...given: Parameters<typeof load>) {
 
 const crashes = "faults: [{ crash: any, between: handlers, every: 300ms..900ms, for: 50ms }]";
 
+describe("a replica that is up to date, but has gone deaf,", () => {
+  it("is named after the final edits, which its counterexample states", () => {
+    const { failures } = campaign({ bug: "n2-goes-deaf" }, "", "faults: []");
+    const { violation, scenario } = failures[0]!;
+    expect(violation.sentence).toMatch(
+      /n2 lacks it .* after the final edits.* had agreed at .*, so n2 has stopped receiving edits\.$/,
+    );
+
+    const catalogue = gossipCatalogue({ bug: "n2-goes-deaf" });
+    const verdictOf = (text: string) => runOnce(prepare(loadScenario(text, "saved.yaml", catalogue), catalogue), 1).verdict;
+    const saved = writeExplicit(scenario, catalogue);
+    expect([verdictOf(saved), verdictOf(saved.replace("final-edits-after: 0s\n", ""))]).toEqual(["invalid", "valid"]);
+  });
+
+  it("is found by the runs that first wait for minutes, if it takes that long", () => {
+    const late = prepared({ bug: "n2-goes-deaf-late" }, "", "faults: []");
+    expect([5, 6].map((seed) => runOnce(late, seed).verdict)).toEqual(["valid", "invalid"]);
+  });
+});
+
 describe("a correct engine", () => {
   it("passes under the tolerated faults", () => {
     expect(campaign({})).toMatchObject({ verdict: "as expected", runs: 40 });
@@ -35,7 +55,7 @@ describe("a correct engine", () => {
     const { healAtUs, endUs } = record(gossip, 1, {});
     expect(gossip.scenario.settleUs).toBe(120_000_000);
     expect(endUs - healAtUs).toBeGreaterThan(10_000_000);
-    expect(endUs - healAtUs).toBeLessThan(15_000_000);
+    expect(endUs - healAtUs).toBeLessThan(19_000_000);
     expect([1, 2].map((seed) => gossip.plan(seed).faults.length > 0)).toEqual([false, true]);
   });
 

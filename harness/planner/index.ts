@@ -12,6 +12,7 @@ import { avoidIdleSpares } from "./strategies/membership/idle-spares.ts";
 import { mixture } from "./strategies/mixture.ts";
 import { places } from "./strategies/places.ts";
 import { pct, pos } from "./strategies/priorities.ts";
+import { withQuietPhases } from "./strategies/quiet-phase.ts";
 import { swarm } from "./strategies/swarm.ts";
 
 /** Makes the plans of a scenario. */
@@ -28,7 +29,7 @@ type Generate = (seed: number) => Plan;
 export type UsualStrategy = (context: PlanContext, generate: Generate, profile?: ProfileName) => Transform;
 
 /** The usual strategy of protocols. */
-export const mixFaults: Strategy = (context) => withLongOutages(context, mixture(context));
+export const mixFaults: Strategy = (context) => withQuietPhases(context, withLongOutages(context, mixture(context)));
 
 const strategies = {
   random: () => (plan) => plan,

@@ -10,7 +10,7 @@ import { enumerates, strategyOf } from "./seeds.ts";
 /** Not where a strategy chose its faults from a planning run of the very plan. */
 export function aimOperations({ scenario, workload, faults }: Prepared, plan: Plan, seed: number): Plan {
   if (workload.aim === undefined || replacesFaults(strategyOf(scenario)) || enumerates(scenario)) return plan;
-  if ((plan.reactive ?? plan.start) !== undefined) return plan;
+  if ((plan.reactive ?? plan.start ?? plan.hasQuietPhase) !== undefined) return plan;
   const timed = plan.faults.filter(({ fault, moment }) => moment === undefined && faults.get(fault)?.ordinary !== true);
   const chance = new Chance("aim", seed);
   const times = timed.map(({ atUs }) => atUs).sort((a, b) => a - b);

@@ -7,6 +7,7 @@
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { Census, type EventCounts } from "../planner/common/census.ts";
 import type { PlanContext } from "../planner/common/context.ts";
+import { finalEditsPlanner } from "../planner/final-edits.ts";
 import { mixFaults, type Planner, planner, type UsualStrategy } from "../planner/index.ts";
 import { variedPlan } from "../planner/variations.ts";
 import { type Catalogue, clusterOf, planGenerator, planSource } from "../scenario/index.ts";
@@ -50,6 +51,7 @@ export class Plans implements SeedPlans {
   protected readonly usualStrategy: UsualStrategy = mixFaults;
   private knownGenerators: Generators | undefined;
   private knownPlanner: Planner | undefined;
+  private knownFinalEdits: ((seed: number) => number) | undefined;
 
   constructor(prepared: Prepared, catalogue: Catalogue, dryRuns: DryRuns) {
     this.prepared = prepared;
@@ -64,7 +66,16 @@ export class Plans implements SeedPlans {
     const plan =
       this.foundPlan(seed) ??
       this.withStartOffsets(this.withoutFaults(seed) ?? this.complete(this.planner.plan(seed), seed), seed);
-    return withChoices(this.prepared, plan, rootSeed(this.prepared.scenario, seed));
+    const root = rootSeed(this.prepared.scenario, seed);
+    return withChoices(this.prepared, this.withFinalEdits(plan, root), root);
+  }
+
+  /** Planning runs have none, so strategies do not aim at their events. Real processes would wait in real time, so they do not wait. */
+  private withFinalEdits(plan: Plan, seed: number): Plan {
+    const { workload, world } = this.prepared;
+    if (workload.hasFinalEdits !== true) return plan;
+    this.knownFinalEdits ??= finalEditsPlanner(this.generators.context);
+    return { ...plan, finalEditsAfterUs: world.repeats ? this.knownFinalEdits(seed) : 0 };
   }
 
   /** The plan of the first seed, if the workload wants it calm. Changes of version stay, and an enumeration needs all of its seeds. */
@@ -140,6 +151,7 @@ export class Plans implements SeedPlans {
       devices,
       tabs: Object.values(profiles).flat(),
       needsOverlap: workload.needsOverlap === true,
+      hasTimedOperations: workload.script === undefined && workload.runsCommands !== true,
       allowsReordering: transportOf(system, scenario) === "datagram",
       ignoresWallClock: system.ignoresWallClock === true,
       orders: system.orders ?? {},

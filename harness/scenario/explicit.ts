@@ -34,6 +34,7 @@ const keys = [
   "ending",
   "watch",
   "final-round",
+  "final-edits-after",
   "heal",
   "plan",
   "inputs",
@@ -128,11 +129,13 @@ function optionalKeysOf({
   "boot-seed": bootSeed,
   "skip-starts": skipsStarts,
   "final-round": finalRound,
+  "final-edits-after": finalEditsAfter,
   ending,
   "health-checks": healthChecks,
   watch,
-}: ScenarioFile): Pick<Plan, "bootSeed" | "skipsStarts" | "finalRound" | keyof RunChoices> {
-  return definedFields({ bootSeed, skipsStarts, finalRound, ending, healthChecks, watch });
+}: ScenarioFile): Pick<Plan, "bootSeed" | "skipsStarts" | "finalRound" | "finalEditsAfterUs" | keyof RunChoices> {
+  const finalEditsAfterUs = finalEditsAfter === undefined ? undefined : parseDuration(finalEditsAfter);
+  return definedFields({ bootSeed, skipsStarts, finalRound, finalEditsAfterUs, ending, healthChecks, watch });
 }
 
 /** Under `--live`, real processes start as fast as they can. */
@@ -231,7 +234,15 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     violated: _violated,
     ...own
   } = withSettleOf(sized(scenario, seed), plan);
-  const { options = scenario.options, profile: _profile, longOutage: _long, reactive, start: ownStart, ...rest } = plan;
+  const {
+    options = scenario.options,
+    profile: _profile,
+    longOutage: _long,
+    hasQuietPhase: _quiet,
+    reactive,
+    start: ownStart,
+    ...rest
+  } = plan;
   // Shrinking may have removed a server. A reactive plan that was not played only has operations to choose from.
   const directed = ({ via, ...one }: PlannedOperation): PlannedOperation =>
     via !== undefined && own.servers.some(({ id }) => id === via) ? { ...one, via } : one;

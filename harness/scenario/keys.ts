@@ -68,6 +68,7 @@ const keys = {
   ending: "file",
   watch: "file",
   "final-round": "file",
+  "final-edits-after": "file",
   heal: "file",
   plan: "file",
   inputs: "file",

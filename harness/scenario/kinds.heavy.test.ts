@@ -355,6 +355,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines(...explicit, "ending: request-first"),
     lines(...explicit, "ending: 1"),
   ],
+  "final-edits-after": [
+    lines(...explicit, "final-edits-after: 3m"),
+    lines("final-edits-after: 3m"),
+    lines(...explicit, "final-edits-after: 3"),
+    lines(...explicit, "final-edits-after: true"),
+  ],
   watch: [
     lines(...explicit, "watch: long"),
     lines("watch: long"),

@@ -65,6 +65,7 @@ const runKeys = [
   "ending",
   "watch",
   "final-round",
+  "final-edits-after",
   "heal",
   "faults",
   "plan",

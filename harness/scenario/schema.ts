@@ -138,6 +138,11 @@ const seedKeys = {
     "Explicit scenarios: the order of the end. quiet-first: the final state is checked after a time without requests, and the final requests follow. requests-first: they are sent right after the heal (default: requests-first for one seed in four).",
     "requests-first",
   ).optional(),
+  "final-edits-after": doc(
+    duration,
+    "Explicit scenarios of `edits`: this long after the replicas have agreed, each makes one more edit, and they must agree again (default: no such edits).",
+    "3m",
+  ).optional(),
   watch: doc(
     z.enum(["short", "long"]),
     "Explicit scenarios of Linux servers: with long, restarted servers are watched for at least a minute at the end, and then get requests again (default: long for the seeds 1 to 3, and for one in eight).",

@@ -50,6 +50,8 @@ export interface DriverContext {
   readonly mayEndEarly?: boolean;
   /** Whether it leaves out the last comparison, after all replicas were reopened. That is no verdict either. */
   readonly skipsReopening?: boolean;
+  /** Given if the plan has final edits: the wait before them, and whether they come before the replicas are reopened. */
+  readonly finalEdits?: { readonly afterUs: number; readonly precedeReopening: boolean } | undefined;
   /** Whether it ends a run without a verdict, rather than simulate a replica that stays busy long after the last edit. */
   readonly limitsBusyReplicas?: boolean;
   /** The current members of the role that takes the requests. */

@@ -102,6 +102,8 @@ export interface Workload<Settings = unknown> {
   readonly isLocal?: true;
   /** The time to settle in microseconds, unless the scenario states one. Default: that of the world. */
   readonly settleUs?: number;
+  /** Whether its driver makes the final edits that a plan states. See `finalEditsAfterUs` of Plan. */
+  readonly hasFinalEdits?: true;
   /** Whether the first seed has no faults, so that it tests the user's set-up alone. */
   readonly beginsWithoutFaults?: true;
   /** Creates the hooks with which it drives one run itself. Only included workloads have it. */

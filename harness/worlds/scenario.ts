@@ -367,6 +367,10 @@ export interface Plan extends Partial<RunChoices> {
    * timer of the servers. A counterexample has the extended `settle` instead.
    */
   readonly longOutage?: { readonly timerUs: number } | undefined;
+  /** Set if the search has added a fault while nothing is written, to which no operation may be moved. Counterexamples do not keep it. */
+  readonly hasQuietPhase?: true | undefined;
+  /** For `edits`: each replica makes one more edit this long after they have agreed, in µs. Absent: none does. */
+  readonly finalEditsAfterUs?: number | undefined;
   /** A container that keeps failing with one error is not started again until the deadline of its recovery. */
   readonly skipsStarts?: true | undefined;
   /** The round in which the final requests begin, because the plan has operations of earlier rounds. Default: 0. */

@@ -38,10 +38,11 @@ function describeEdit(edit: RecordedOperation): string {
   return `${replicaOf(edit)} ${did} ${String(edit.input["item"])} at ${formatTime(edit.invokedAtUs)}`;
 }
 
-function describeWait({ comparison: { atUs, sinceUs, isAfterReopening }, hasFaults }: Circumstances): string {
+function describeWait({ comparison: { atUs, sinceUs, isAfterReopening, finalEdits }, hasFaults }: Circumstances): string {
   const waitedUs = atUs - sinceUs;
   const waited = waitedUs < 1_000_000 ? formatTime(waitedUs) : formatUs(Math.floor(waitedUs / 1_000_000) * 1_000_000);
   if (isAfterReopening) return `${waited} after all replicas were closed and reopened`;
+  if (finalEdits !== undefined) return `${waited} after the final edits`;
   return hasFaults ? `${waited} after the faults had ended` : `${waited} after the edits had ended (there was no fault)`;
 }
 
@@ -79,7 +80,7 @@ export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>
       const unlike = listWords(ahead.map(({ replica }) => replica));
       const also = unsavedRemoval
         ? ` ${describeEdit(unsavedRemoval)}, which did not count as saved. The replicas may keep the item or drop it, but must agree.`
-        : describeIsolated(behind, circumstances);
+        : (describeDeaf(problem, circumstances) ?? describeIsolated(behind, circumstances));
       const sentence = `${describeEdit(edit)}, but ${found} it ${waited}, unlike ${unlike}.${also}`;
       const operations = [behind[0]!.read, ahead[0]!.read, edit];
       return { code: "diverged", sentence, operations, data: { item, node: behind[0]!.replica } };
@@ -91,7 +92,12 @@ export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>
       const made = circumstances.history.filter(
         (one) => one.input.f === "custom-edit" && (one.outcome === "ok" ? wasMade(one) : one.outcome !== "fail"),
       );
-      return { code: "diverged", sentence: `${found} ${waited}.`, operations: [other.read, one.read, ...made], data: {} };
+      const { finalEdits } = circumstances.comparison;
+      const also =
+        finalEdits === undefined
+          ? ""
+          : ` ${describeAgreement(finalEdits)}, so one of them may have stopped receiving or sending edits.`;
+      return { code: "diverged", sentence: `${found} ${waited}.${also}`, operations: [other.read, one.read, ...made], data: {} };
     }
   }
 }
@@ -109,6 +115,21 @@ function describeSurplus(
         : `${describeEdit(edit)}, but ${at.replica} has it ${times === 2 ? "twice" : `${times} times`} ${waited}.`;
   const data = { node: at.replica, ...(edit && { item: item as string }) };
   return { code: name, sentence, operations: edit === undefined ? [at.read] : [at.read, edit], data };
+}
+
+const describeAgreement = ({ agreedAtUs }: NonNullable<Comparison["finalEdits"]>): string =>
+  `The replicas had agreed at ${formatTime(agreedAtUs)}`;
+
+/** Undefined unless a final edit has not arrived. If it has reached another replica, its own has sent it. */
+function describeDeaf(
+  { having, lacking, edit }: Extract<Problem, { name: "diverged" }>,
+  { comparison }: Circumstances,
+): string | undefined {
+  const { finalEdits } = comparison;
+  const origin = replicaOf(edit);
+  if (!finalEdits?.ids.includes(edit.id) || lacking.some(({ replica }) => replica === origin)) return undefined;
+  const alternative = having.length > 1 ? "" : `, or ${origin} has stopped sending them`;
+  return ` ${describeAgreement(finalEdits)}, so ${withVerb(lacking, "has", "have")} stopped receiving edits${alternative}.`;
 }
 
 /** In a run without faults, a replica that has got nothing from the others usually has a mistake in its glue. */

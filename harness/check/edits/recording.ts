@@ -17,6 +17,8 @@ export interface Comparison {
   /** Since when the replicas have had time to agree. */
   readonly sinceUs: number;
   readonly isAfterReopening: boolean;
+  /** Set if it follows the final edits at once: when the replicas had last agreed before those, and the ids of those edits. */
+  readonly finalEdits?: { readonly agreedAtUs: number; readonly ids: readonly string[] };
 }
 
 export interface EditsRecording {

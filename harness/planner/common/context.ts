@@ -3,7 +3,7 @@
  * need to know nothing of strategies.
  *
  * A strategy makes some schedules more likely, but allows no new ones. It may leave out, move and regenerate faults with `every`, and choose
- * delays within the limits of the network. Faults at a given time or moment stay. Only the faults of `tolerated` may get other durations.
+ * delays within the limits of the network. It may pause the workload. Faults at a given time or moment stay. Only the faults of `tolerated` may get other durations.
  */
 
 import type { ContainerTraits, Params, Traits } from "../../faults/fault.ts";
@@ -29,6 +29,8 @@ export interface PlanSource {
   without(item: string, params: Params, nodes: ReadonlySet<NodeId>): Params | undefined;
   /** Generates another duration for it. Undefined for a fault without a duration. */
   lasting(next: () => number, item: string): number | undefined;
+  /** Whether its fault happens at one moment. Any other fault without a duration lasts until the heal. */
+  isMomentary(item: string): boolean;
 }
 
 /** What the dry run has shown of how the servers work together. Times are in µs. */
@@ -108,6 +110,8 @@ export interface PlanContext {
   readonly hasProcesses?: boolean;
   /** See `Workload`. */
   readonly needsOverlap?: boolean;
+  /** Whether the plan's operations begin at their times, and no script or command decides that. */
+  readonly hasTimedOperations?: boolean;
   /** It is true if the scenario tests an HTTP service by its URL. */
   readonly isHttpService?: boolean;
   /** For Linux servers: whether any has had several threads or processes in the dry run. */

@@ -7,6 +7,7 @@ import type { PlanContext, Transform } from "../common/context.ts";
 import { mixFaults } from "../index.ts";
 import { avoidIdleSpares } from "../strategies/membership/idle-spares.ts";
 import { shutDownRemoved } from "../strategies/membership/shut-down.ts";
+import { allowsQuietPhase, isQuietSeed } from "../strategies/quiet-phase.ts";
 import { isLoadOpen, varyOperations } from "./operations.ts";
 import { planPages } from "./pages.ts";
 import { type AppFacts, factsOf } from "./profiles/app-facts.ts";
@@ -23,6 +24,7 @@ const sampledPlans = 4;
 /** So many runs of `forming` come early, if the rotation has them. Each delays the runs with the workload. */
 const earlyFormingRuns = 2;
 const standard = "disruptions";
+const quiet = "quiet";
 
 type Schedule = ReturnType<typeof scheduleOf<ProfileName>>;
 
@@ -44,7 +46,9 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
       timed ??= { ...app, replication: context.timedReplication?.(standardRuns > 0) ?? app.replication };
       schedule ??= scheduleFor(context, timed, generate, runs, only);
     }
-    const { name, turn } = isStandard ? turnOf([standard], seed) : schedule!(seed);
+    const { name: scheduled, turn } = isStandard ? turnOf([standard], seed) : schedule!(seed);
+    const isQuiet = only === undefined && scheduled !== standard && applies(quiet, app) && isQuietSeed(context, seed);
+    const name = isQuiet && allowsQuietPhase(context, plan) ? quiet : scheduled;
     const draft = new Draft(context, isStandard ? app : timed!, plan, { chance, seed, turn });
     profiles[name]!.build(draft);
     const built = avoidIdleSpares(context, spreadOverRollout(context, draft.finish()), chance);
@@ -76,7 +80,7 @@ function scheduleFor(
   only?: ProfileName,
 ): Schedule {
   const names = profileNames.filter((name) => profiles[name]!.weight > 0 && applies(name, app));
-  if (only !== undefined && names.includes(only)) return (seed) => turnOf([only], seed);
+  if (only !== undefined && only !== standard && applies(only, app)) return (seed) => turnOf([only], seed);
   if (names.length === 1 && runs.length === 0) return (seed) => turnOf(names, seed);
   const shareOf = (name: ProfileName): Share => ({
     rate: weightOf(name, context, app) / workOf(name, context, app, generate),

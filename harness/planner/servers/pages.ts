@@ -16,6 +16,7 @@ import type { PlanContext, Transform } from "../common/context.ts";
 import { itemOf, withFaults } from "../common/groups.ts";
 import { withLongOutages } from "../strategies/long-outage.ts";
 import { mixture } from "../strategies/mixture.ts";
+import { withQuietPhases } from "../strategies/quiet-phase.ts";
 import { crowds } from "../strategies/swarm.ts";
 
 type AimedItem = FaultItem & { readonly when: Extract<FaultItem["when"], { moment: unknown }> };
@@ -43,7 +44,7 @@ export function planPages(context: PlanContext): Transform | undefined {
   const aimed = context.scenario.faults.filter(isAimed);
   if (aimed.length === 0) return undefined;
   const mix = mixture(context);
-  return withLongOutages(context, (plan, usualChance, seed) => {
+  const usual: Transform = (plan, usualChance, seed) => {
     const kind = rotation.at(seed % rotation.length);
     if (kind === "mixed") return mix(plan, usualChance, seed);
     const chance = new Chance("pages", seed);
@@ -51,7 +52,8 @@ export function planPages(context: PlanContext): Transform | undefined {
     if (strikes.length === 0) return keepItems(context, plan, chance.between(itemsPerRun.min, itemsPerRun.max), chance);
     const calm = keepItems(context, plan, chance.between(0, 3), chance);
     return withFaults(calm, [...calm.faults, ...strikes]);
-  });
+  };
+  return withQuietPhases(context, withLongOutages(context, usual));
 }
 
 /** Keeps so many of the plan's tolerated items, and in half of the runs makes them frequent. */

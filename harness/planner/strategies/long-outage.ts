@@ -14,7 +14,7 @@ import { itemOf, withFaults } from "../common/groups.ts";
 import { generateLengthUs, generateQuietUs, measureScale, type OutageScale } from "./outage-lengths.ts";
 
 /** One seed in so many has a long outage. Every fourth and every fifth seed is special already. */
-const longOutageEvery = 7;
+export const longOutageEvery = 7;
 
 /** An occurrence of a tolerated fault that has no times yet. */
 type Untimed = Omit<PlannedFault, "atUs" | "forUs">;

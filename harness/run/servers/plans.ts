@@ -92,7 +92,8 @@ export class ServerPlans extends Plans {
   protected override complete(given: Plan, seed: number): Plan {
     const { strategy, generators } = this;
     let plan = strategy === "exhaustive" ? given : spreadDelays(generators.context, given, strategyRoot(strategy, seed));
-    if (strategy === "mixture") plan = aimBreaks(generators.context, plan, new Chance("aimed breaks", seed));
+    if (strategy === "mixture" && plan.hasQuietPhase !== true)
+      plan = aimBreaks(generators.context, plan, new Chance("aimed breaks", seed));
     plan = this.applyExclusions(plan);
     plan = this.aimCommands(plan, seed);
     plan = super.complete(plan, seed);

@@ -53,6 +53,7 @@ export function planSource(scenario: Scenario, catalogue: Catalogue, reruns?: Re
     },
     without: (id, params, nodes) => faultOf(items.get(id)!.item.fault, catalogue).without(params, nodes),
     lasting: (next, item) => items.get(item)!.lasting?.(randomFrom(next)),
+    isMomentary: (id) => faultOf(items.get(id)!.item.fault, catalogue).lasts === "moment",
   };
 }
 

@@ -107,6 +107,7 @@ function runKeysOf(scenario: Scenario, catalogue: Catalogue): Record<string, unk
     ending: plan.ending,
     watch: plan.watch,
     "final-round": plan.finalRound,
+    "final-edits-after": plan.finalEditsAfterUs === undefined ? undefined : formatUs(plan.finalEditsAfterUs),
     heal: formatUs(plan.healAtUs),
   };
 }

@@ -3,12 +3,13 @@ import { compareReplicas } from "../../check/edits/compare.ts";
 import type { Context, EditOperation, Request } from "../../protocol.ts";
 import { boot, ms } from "../../sim/testing/world.ts";
 import { recordedOperation } from "../../worlds/recording.ts";
+import type { DriverContext } from "../run-driver.ts";
 import { EditsDriver } from "./driver.ts";
 import { itemOf } from "./items.ts";
 import { schema } from "./settings.ts";
 
 /** Three tabs show one list. n1 and n2 are of one profile. */
-function open(settings = {}, mayEndEarly = false) {
+function open(settings = {}, mayEndEarly = false, finalEdits?: DriverContext["finalEdits"]) {
   const items = new Set<string>();
   const onRequest = (ctx: Context, request: Request) => {
     const op = request.op as EditOperation;
@@ -23,6 +24,7 @@ function open(settings = {}, mayEndEarly = false) {
   const driver = new EditsDriver(schema.parse({ operations: 1, within: "1s", ...settings }), cluster, {
     ...context,
     mayEndEarly,
+    finalEdits,
   });
   /** "5 n1 add x" */
   const play = (...plan: string[]) => {
@@ -75,6 +77,19 @@ it("compares the replicas again after reopening them, which shows what their sto
   cluster.lives!.reopen = () => items.clear();
   play("1 n1 add a");
   expect(end()).toMatchObject({ problem: "lost", comparison: { isAfterReopening: true } });
+});
+
+it.each([
+  [true, ["finalFox", "finalOwl", "finalElk"]],
+  [false, []],
+])("makes one final edit on each replica, before the reopening: %s", (precedeReopening, expected) => {
+  const { items, cluster, end } = open({}, false, { afterUs: 0, precedeReopening });
+  let reopenedWith: string[] | undefined;
+  cluster.lives!.reopen = () => {
+    reopenedWith = [...items];
+  };
+  expect(end().problem).toBeUndefined();
+  expect([reopenedWith, items.size]).toEqual([expected, 3]);
 });
 
 it("reads no tab that stays closed, but expects its edits in its profile", () => {

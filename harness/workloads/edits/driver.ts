@@ -15,6 +15,7 @@ export class EditsDriver implements Partial<RunDriver> {
   private readonly cluster: Cluster;
   private readonly context: DriverContext;
   private readonly rules: Pick<EditsRecording, "saved" | "hasItems" | "hasCustomEdits">;
+  private readonly apartUs: number;
   private readonly editor: Editor;
   private readonly busyReplicas: BusyReplicas | undefined;
   private comparison: Comparison | undefined;
@@ -23,7 +24,8 @@ export class EditsDriver implements Partial<RunDriver> {
     this.cluster = cluster;
     this.context = context;
     this.rules = { saved: parseSavedRule(saved)!, hasItems: mix.add > 0, hasCustomEdits: mix.custom > 0 };
-    this.editor = new Editor(cluster, { ...this.rules, apartUs: parseDuration(apart)! });
+    this.apartUs = parseDuration(apart)!;
+    this.editor = new Editor(cluster, { ...this.rules, apartUs: this.apartUs });
     this.busyReplicas = context.limitsBusyReplicas === true ? new BusyReplicas(cluster, context.servers()) : undefined;
   }
 
@@ -33,8 +35,11 @@ export class EditsDriver implements Partial<RunDriver> {
   }
 
   settle({ isExcused }: Pick<SettlePhase, "isExcused">): Settled {
-    const onAgreement = (): void => this.busyReplicas?.countFrom(this.cluster.nowUs);
-    const { comparison, settled } = new EndPhase(this.cluster, this.context, () => this.edits, onAgreement).run(isExcused);
+    const { comparison, settled } = new EndPhase(this.cluster, this.context, {
+      recording: () => this.edits,
+      mayBeBusyUntil: (atUs) => this.busyReplicas?.countFrom(atUs),
+      apartUs: this.apartUs,
+    }).run(isExcused);
     this.comparison = comparison;
     return settled;
   }

@@ -10,13 +10,11 @@ import type { NodeId } from "../../protocol.ts";
 import { generateKind, generateTimed, withinUs } from "../timed.ts";
 import type { Op, PlannedOperation, Workload } from "../workload.ts";
 import { EditsDriver } from "./driver.ts";
-import { itemOf } from "./items.ts";
+import { itemOf, plannedChoices } from "./items.ts";
 import { checkSettings, type EditSettings, schema } from "./settings.ts";
 
 /** Most removals aim at one of this many latest items, whose messages may still be in transit. */
 const recentItems = 4;
-/** How many choices a plan has for a custom edit, beside the one that selects it. */
-const plannedChoices = 5;
 
 const anyChoice = fc.nat({ max: maxChoice });
 /** Edits at the beginning and the end of a text or a list meet each other most often. */
@@ -106,6 +104,7 @@ export const edits: Workload<EditSettings> = {
   isLocal: true,
   settleUs: 120_000_000,
   beginsWithoutFaults: true,
+  hasFinalEdits: true,
   draw: (settings, clients, _reruns, servers = ["n1"]) => draw(settings, clients, servers),
   operationSchema,
   driver: (settings, cluster, context) => new EditsDriver(settings, cluster, context),

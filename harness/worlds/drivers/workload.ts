@@ -19,8 +19,11 @@ export function workloadDriver(setup: Setup, run: DrivenRun, options: WorldOptio
 function contextOf({ workload, scenario, protocol }: Setup, { plan, cluster }: DrivenRun, options: WorldOptions): DriverContext {
   const { clients, settleUs, policy, membership } = scenario;
   const usualSettleUs = withSettleOf({ ...scenario, settleUs: workload.settleUs ?? 0 }, plan).settleUs;
+  const { finalEditsAfterUs: afterUs, ending } = plan;
   return {
     clients,
+    // A reopening repairs a replica that has gone deaf, and an edit can repair its storage. So some runs have each order.
+    finalEdits: afterUs === undefined ? undefined : { afterUs, precedeReopening: afterUs > 0 || ending === "requests-first" },
     settleUs,
     timeoutUs: Math.ceil(policy.timeoutMs * 1_000),
     mayEndEarly: options.skipsWatch === true,

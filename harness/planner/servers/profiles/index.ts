@@ -15,6 +15,7 @@ import { listed } from "./listed.ts";
 import { longOutage } from "./long-outage.ts";
 import { membership } from "./membership.ts";
 import { mixed } from "./mixed.ts";
+import { quiet } from "./quiet.ts";
 import { randomCrashes } from "./random-crashes.ts";
 import { reactive } from "./reactive.ts";
 import { recreations } from "./recreations.ts";
@@ -23,7 +24,7 @@ import { threadRaces } from "./thread-races.ts";
 
 export interface ProfileEntry {
   readonly build: ProfileBuilder;
-  /** Its share of the work, among the profiles whose preconditions hold. With 0, it has only the first seeds and their repeats. */
+  /** Its share of the work, among the profiles whose preconditions hold. With 0, it has only certain seeds. */
   readonly weight: number;
   /** Its weight under a workload of transactions, whose anomalies need overlapping operations, or a crash between the phases of a commit. */
   readonly weightWithTransactions?: number;
@@ -147,6 +148,12 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     needs: ["tolerated", "openLoad"],
     description:
       "one to ten idle minutes in the middle of the workload, in which slow timers fire; less for servers that are busy when idle",
+  },
+  quiet: {
+    build: quiet,
+    weight: 0,
+    needs: ["tolerated", "openLoad"],
+    description: "a [quiet phase](protocols.md#the-quiet-phase), in about every ninth seed",
   },
   listed: {
     build: listed,

@@ -295,6 +295,7 @@ function tryWithSeeds(search: Search, candidate: Candidate, count: number): bool
 
 /** Shortens the run without removing parts: cuts idle time, and looks for a seed with fewer events. */
 function shortenRun(search: Search): void {
+  if ((search.best.plan.finalEditsAfterUs ?? 0) > 0) search.accepts(search.with({ finalEditsAfterUs: 0 }));
   removeIdleTime(search);
   // An event of an app costs many times as much, and most of them are segments of TCP, which no story tells.
   const max = search.prepared.world.policy.analysisRuns === "few" ? fewestLast : maxLast;

@@ -15,6 +15,8 @@ export type Bug =
   | "keeps-order-of-arrival"
   | "reads-a-constant"
   | "n2-refuses"
+  | "n2-goes-deaf"
+  | "n2-goes-deaf-late"
   | "finds-nothing";
 
 export interface Traits {
@@ -67,6 +69,8 @@ class Replica implements Node<{ readonly entries: readonly Entry[] }, EditOperat
   }
 
   onMessage(_from: string, { entries }: { readonly entries: readonly Entry[] }): void {
+    const deafFromMs = { "n2-goes-deaf": 9_000, "n2-goes-deaf-late": 100_000 }[this.#traits.bug as string];
+    if (this.#ctx.id === "n2" && this.#ctx.elapsed() >= (deafFromMs ?? Number.POSITIVE_INFINITY)) return;
     const news = entries.filter((entry) => !this.entries.includes(entry));
     this.entries.push(...news);
     if (news.length > 0) this.save();
