@@ -30,7 +30,7 @@ describe("a replica that is up to date, but has gone deaf,", () => {
     const { failures } = campaign({ bug: "n2-goes-deaf" }, "", "faults: []");
     const { violation, scenario } = failures[0]!;
     expect(violation.sentence).toMatch(
-      /n2 lacks it .* after the final edits.* had agreed at .*, so n2 has stopped receiving edits\.$/,
+      /n2 lacks it .* after the final edits.* had agreed at .*, so n2 has stopped receiving edits, or n1 has stopped sending them\.$/,
     );
 
     const catalogue = gossipCatalogue({ bug: "n2-goes-deaf" });
@@ -42,6 +42,7 @@ describe("a replica that is up to date, but has gone deaf,", () => {
   it("is found by the runs that first wait for minutes, if it takes that long", () => {
     const late = prepared({ bug: "n2-goes-deaf-late" }, "", "faults: []");
     expect([5, 6].map((seed) => runOnce(late, seed).verdict)).toEqual(["valid", "invalid"]);
+    expect(runOnce(late, 6).violation?.sentence).toMatch(/unlike n1 and n3\..* so n2 has stopped receiving edits\.$/);
   });
 });
 

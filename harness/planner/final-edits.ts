@@ -10,6 +10,9 @@ const maxCost = 4;
 
 /** Returns the time between the agreement and the final edits of a seed, in µs. */
 export function finalEditsPlanner(context: PlanContext): (seed: number) => number {
+  const { limits, observe, old } = context.scenario;
+  // Limits, alerts and rollouts are written for the durations that the scenario states.
+  if (limits.length > 0 || (observe ?? old) !== undefined) return () => 0;
   let scale: IdleScale | undefined;
   return (seed) => {
     if (seed % waits.every !== waits.firstSeed) return 0;

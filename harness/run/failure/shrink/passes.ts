@@ -65,6 +65,8 @@ const [plainShare, endShare] = [5 / 24, 1 / 8] as const;
  * part, and repeats after each removal. Its budget is reserved. `isPinned`: `pinPlan` has been done.
  */
 export function minimise(search: Search, isPinned = false): void {
+  // The final edits could otherwise take the place of the operations that show the failure.
+  if (search.best.plan.finalEditsAfterUs !== undefined) search.accepts(search.with({ finalEditsAfterUs: undefined }));
   if (search.prepared.world.policy.shrinkWorkUs === undefined) reduce(search, isPinned);
   else search.reserveBudget(endShare, () => reduceServers(search, isPinned));
   search.allowLongRuns();
