@@ -49,14 +49,14 @@ test("an unknown key gets a suggestion, and a misplaced key its correct location
   ).toMatchInlineSnapshot(`
     "
     4:1: nodse: unknown key; did you mean "nodes"?
-    4:1: colour: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, found-in, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, watch, final-round, heal, plan, inputs, cases, matrix.
+    4:1: colour: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, allow, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, found-in, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, final-edits-after, watch, final-round, heal, plan, inputs, cases, matrix.
     4:1: latency: unknown key; it belongs to "network".
     4:1: answered: unknown key; it belongs to "require".
     4:1: crash: unknown key; it belongs to "faults", as an item of that list.
     4:1: operations: unknown key; it belongs to "workload", as a setting of key-value.
     4:1: window: unknown key; it belongs to "options".
     4:1: heartbeat: unknown key; it belongs to "options".
-    4:1: <<: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, found-in, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, watch, final-round, heal, plan, inputs, cases, matrix.
+    4:1: <<: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, allow, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, found-in, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, final-edits-after, watch, final-round, heal, plan, inputs, cases, matrix.
     "
   `);
 });
@@ -507,7 +507,7 @@ test("all mistakes of a kind are reported at once, in order", () => {
     complaints(`colour: red\n${and("runs: 0", "faults:", "  - crsh: any", "  - { crash: any, at: 5 }")}`),
   ).toMatchInlineSnapshot(`
     "
-    1:1: colour: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, found-in, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, watch, final-round, heal, plan, inputs, cases, matrix.
+    1:1: colour: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, allow, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, found-in, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, final-edits-after, watch, final-round, heal, plan, inputs, cases, matrix.
     5:7: runs: expected a whole number of at least 1 such as 500, found the number 0.
     7:5: faults[0].crsh: there is no fault "crsh"; did you mean "crash"?
     8:23: faults[1].at: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
@@ -584,7 +584,7 @@ test("YAML that is not plain data", () => {
     4:1: __proto__: this name is not allowed as a key; remove it.
     4:24: __proto__: this name is not allowed as a key; remove it.
     4:26: __proto__: this name is not allowed as a key; remove it.
-    4:1: constructor: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, found-in, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, watch, final-round, heal, plan, inputs, cases, matrix.
+    4:1: constructor: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, setup, login, write, read, headers, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, expect, require, allow, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, edition, violated, found-in, seed, boot-seed, skip-starts, start-offsets, health-checks, ending, final-edits-after, watch, final-round, heal, plan, inputs, cases, matrix.
     4:8: expected a finite number, found .inf.
     4:107: this is nested more than 50 levels deep; a scenario needs about five.
     "
