@@ -2,6 +2,7 @@
 
 import { expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
+import { isFinalRequest } from "../../check/final-requests.ts";
 import { faults } from "../../faults/index.ts";
 import { prepare } from "../../run/prepare.ts";
 import { record } from "../../run/simulate.ts";
@@ -63,7 +64,7 @@ it("the hooks of a workload stay in place below the caller's driver", () => {
     "edits",
     gossipCatalogue(),
   );
-  expect(history.filter(({ input }) => input.f === "add")).toHaveLength(1);
+  expect(history.filter((one) => one.input.f === "add" && !isFinalRequest(one))).toHaveLength(1);
   expect(edits?.comparison).toBeDefined();
 });
 
