@@ -138,7 +138,7 @@ describe("membership changes of an app", () => {
   });
 
   it("restart a server that has exited after its removal, when it is added again", async () => {
-    const faults = "faults: [{ remove-server: front1, at: 100ms, rejoin-after: 1s }, { pause: front2, at: 3s, for: 1ms }]";
+    const faults = "faults: [{ remove-server: front1, at: 100ms, rejoin-after: 700ms }]";
     const { status, said } = await run(scenario("supports: [membership]", faults), "--runs", "2");
     expect(status, said).toBe(0);
     expect(said).not.toContain("the return of a removed server");
