@@ -342,6 +342,12 @@ describe("the likely cause", () => {
     ["mutex", "0>acquire 0! 0>release 0<", /^process 0, "acquire" .* is recorded as failed/],
     ["counter", "0>add:3 0! 0>add:4 0<4 0>read 0<7", /^process 0, "add 3" .* is recorded as failed/],
     ["register", "0>write:1 0<false 0>read 0<1", /^process 0, "write 1" .* but it returned false: it did not happen\.$/],
+    ["register", "0>write:1 0<1 1>read 1<7 0>write:7 0<7", /^process 1, "read.* ended before process 0, "write 7.* began\. /],
+    [
+      "register",
+      "0>write:1 0<1 1>read 1<7 0>write:7 0!",
+      /ended before process 0, "write 7.* began\. The value may be left over/,
+    ],
     ["register", '0>write:"01" 0< 0>read 0<1', /one is a number, the other a string/],
     ["register", '0>write:"abc" 0< 0>read 0<"abc "', /they differ in white space only/],
     ["register", '0>write:"Abc" 0< 0>read 0<"abc"', /they differ only in letter case/],
@@ -354,6 +360,8 @@ describe("the likely cause", () => {
   it("is not guessed for a mistake of the system", () => {
     expect(cause("0>write:1 0<1 0>write:2 0<2 1>read 1<1", "register")).toBe(undefined);
     expect(cause("0>write:1 0<1 1>read 1<9", "register")).toBe(undefined);
+    // The read is stale. The operation that failed has its value only by chance.
+    expect(cause("0>write:1 0<1 1>cas:[2,4] 1! 0>write:4 0<4 0>write:2 0<2 2>read 2<4", "cas-register")).toBe(undefined);
     expect(cause("0>write:1 0<1 1>read 1<1", "register")).toBe(undefined);
     expect(cause('0>propose:"a" 1>propose:"b" 0<"a" 1<"b"', "consensus")).toBe(undefined);
   });

@@ -51,3 +51,6 @@ function formatValue(value: unknown): string {
   const text = value instanceof Set ? `{${[...value].join(", ")}}` : (fingerprint(value) ?? String(value));
   return text.length <= 60 ? text : `${text.slice(0, 57)}...`;
 }
+
+/** Follows the remark that a read ended before the write of its value began. */
+export const earlyReadAdvice = "The value may be left over from an earlier test, or the recorded order may be wrong.";

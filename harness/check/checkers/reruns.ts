@@ -144,6 +144,8 @@ export interface ScenarioView {
   readonly operations: readonly PlannedOperation[];
   /** Whether the plan is as the workload generated it, and not from a file or from shrinking. */
   readonly isDrawn: boolean;
+  /** Whether that plan has a fault, even one without an effect. Delays that the network may have anyway do not count. */
+  readonly plansFaults: boolean;
   /** When a fault of the plan first had an effect in this recording; Infinity if none had. Delays that the network may have anyway do not count. */
   firstFaultUs(recording: Recording): number;
   /** Whether the scenario has a fault of this word that can hit these nodes. */

@@ -7,7 +7,7 @@ import { type Checker, type Finding, valid } from "../checkers/checker.ts";
 import { anomalyEvidence } from "../checkers/consistency.ts";
 import type { RecordedOperation, Recording } from "../checkers/recording.ts";
 import { compareReplicas } from "./compare.ts";
-import { describeProblem, describeSilence } from "./describe.ts";
+import { type Circumstances, describeProblem, describeSilence } from "./describe.ts";
 import { replicaOf, savedAtUs } from "./saved.ts";
 import { findDifference } from "./states.ts";
 
@@ -24,13 +24,14 @@ export const keepsEdits: Checker = {
     isIn: hasSavedEdit,
   },
   judge(recording, reruns) {
-    const finding = judge(recording, (reruns?.firstFaultUs(recording) ?? 0) < Number.POSITIVE_INFINITY);
+    const hasFaults = (reruns?.firstFaultUs(recording) ?? 0) < Number.POSITIVE_INFINITY;
+    const finding = judge(recording, { hasFaults, plansFaults: reruns?.plansFaults ?? true });
     const notes = [...noteUnusedEdits(recording), ...noteSingleReplica(recording)];
     return notes.length === 0 ? finding : { ...finding, notes };
   },
 };
 
-function judge(recording: Recording, hasFaults: boolean): Finding {
+function judge(recording: Recording, faults: Pick<Circumstances, "hasFaults" | "plansFaults">): Finding {
   const { history, edits, exceeded, endUs } = recording;
   if (edits?.comparison === undefined) return valid;
   const problem = compareReplicas(history, edits, edits.comparison);
@@ -39,7 +40,7 @@ function judge(recording: Recording, hasFaults: boolean): Finding {
     const sentence = `${problem.replica} responded to a read with ${show(problem.read.output)}; ${problem.expected}`;
     return { verdict: "unknown", sentence, code: "history-event" };
   }
-  const circumstances = { history, edits, comparison: edits.comparison, hasFaults };
+  const circumstances = { history, edits, comparison: edits.comparison, ...faults };
   if (problem.name === "unresponsive" && history.every(({ outcome }) => outcome !== "ok"))
     return { verdict: "unknown", sentence: describeSilence(problem.replicas, circumstances), code: "not-answered" };
   const { code, sentence, operations, data } = describeProblem(problem, circumstances);

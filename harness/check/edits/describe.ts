@@ -15,7 +15,10 @@ export interface Circumstances {
   readonly history: readonly RecordedOperation[];
   readonly edits: EditsRecording;
   readonly comparison: Comparison;
+  /** Whether a fault is known to have had an effect. */
   readonly hasFaults: boolean;
+  /** Whether the plan has any fault. Not every effect is counted, so only a plan without faults shows that there was none. */
+  readonly plansFaults: boolean;
 }
 
 export interface Description {
@@ -38,12 +41,17 @@ function describeEdit(edit: RecordedOperation): string {
   return `${replicaOf(edit)} ${did} ${String(edit.input["item"])} at ${formatTime(edit.invokedAtUs)}`;
 }
 
-function describeWait({ comparison: { atUs, sinceUs, isAfterReopening, finalEdits }, hasFaults }: Circumstances): string {
+function describeWait({
+  comparison: { atUs, sinceUs, isAfterReopening, finalEdits },
+  hasFaults,
+  plansFaults,
+}: Circumstances): string {
   const waitedUs = atUs - sinceUs;
   const waited = waitedUs < 1_000_000 ? formatTime(waitedUs) : formatUs(Math.floor(waitedUs / 1_000_000) * 1_000_000);
   if (isAfterReopening) return `${waited} after all replicas were closed and reopened`;
   if (finalEdits !== undefined) return `${waited} after the final edits`;
-  return hasFaults ? `${waited} after the faults had ended` : `${waited} after the edits had ended (there was no fault)`;
+  if (hasFaults) return `${waited} after the faults had ended`;
+  return `${waited} after the edits had ended${plansFaults ? "" : " (there was no fault)"}`;
 }
 
 export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>, circumstances: Circumstances): Description {

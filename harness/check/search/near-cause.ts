@@ -4,7 +4,7 @@ import { json } from "../../text/data.ts";
 import { type FileOperation, initialState, type RecordedHistory } from "../formats/index.ts";
 import { checkLinearizable, type LinearizabilityResult } from "../linearizable.ts";
 import type { Model } from "../model.ts";
-import { formatOperation } from "../sentences.ts";
+import { earlyReadAdvice, formatOperation } from "../sentences.ts";
 
 const STEPS = 100_000;
 /** At most this many operations that did not happen are tried one by one, and fewer in a long history. */
@@ -28,7 +28,8 @@ interface Invalid {
 
 /**
  * A sentence about the likeliest cause, or undefined: all would be explained if an operation had happened that is recorded as
- * not having happened; the response is a value that was written in another type or spelling; or the object held something from the start.
+ * not having happened; the response is a value that was written in another type or spelling; the object held something from the start; or
+ * a read ended before the write of its value began.
  */
 export function findLikelyCause(
   result: LinearizabilityResult<FileOperation>,
@@ -56,7 +57,8 @@ export function findLikelyCause(
     firstOf((suspect) =>
       suspect === culprit || isEarly(suspect, history) ? explainByInitialValue(suspect, invalid) : undefined,
     ) ??
-    explainByBooleanTokens(invalid)
+    explainByBooleanTokens(invalid) ??
+    firstOf(explainByLaterWrite)
   );
 }
 
@@ -113,10 +115,16 @@ function explainByLostWrite(suspect: FileOperation, invalid: Invalid): string | 
   return undefined;
 }
 
-/** An order explains all responses up to this one if an operation took effect that did not happen. */
+/**
+ * An order explains all responses up to this one if an operation took effect that did not happen. That is no evidence if another operation
+ * wrote the same value, since a stale read or a repeated write explains the response as well.
+ */
 function explainByLostEffect(suspect: FileOperation, invalid: Invalid): string | undefined {
   const { history, model } = invalid;
-  const lost = lostBefore(suspect, invalid).filter(({ input }) => model.readOnly?.(input) !== true);
+  const isWritten = (value: unknown): boolean => (invalid.written.get(value)?.invoked ?? Infinity) < suspect.returned;
+  const lost = lostBefore(suspect, invalid).filter(
+    (one) => model.readOnly?.(one.input) !== true && !writtenBy(one).some(isWritten),
+  );
   if (lost.length === 0) return undefined;
   const before = beforeReturn(suspect, history.operations, model);
   const tried = lost.slice(-Math.ceil(TRIED / Math.max(1, before.length / 1000)));
@@ -149,6 +157,15 @@ function firstWrites(
 /** The values in a response that nothing wrote before it returned. */
 function unwritten(suspect: FileOperation, { written }: Invalid): readonly unknown[] {
   return seenBy(suspect).filter((value) => (written.get(value)?.invoked ?? Infinity) >= suspect.returned);
+}
+
+/** The response shows a value whose first write began only after the response had arrived. */
+function explainByLaterWrite(suspect: FileOperation, invalid: Invalid): string | undefined {
+  const { history, model, written } = invalid;
+  const failed = firstWrites(suspect, [...history.failed, ...history.refused], model);
+  const [writer] = unwritten(suspect, invalid).flatMap((value) => written.get(value) ?? failed.get(value) ?? []);
+  if (writer === undefined || writer.invoked < suspect.returned) return undefined;
+  return `${formatOperation(suspect, model)} ended before ${formatOperation(writer, model)} began. ${earlyReadAdvice}`;
 }
 
 /** The response shows a value that was written in another type or spelling. */

@@ -4,11 +4,26 @@ import type { Anomaly } from "../../check/anomaly.ts";
 import type { RecordedHistory } from "../../check/formats/index.ts";
 import type { Model } from "../../check/model.ts";
 import { countUnjudged, remarks } from "../../check/remarks.ts";
+import { earlyReadAdvice } from "../../check/sentences.ts";
 import type { IsolationResult } from "../../check/transactions/isolation.ts";
 import { visible } from "../../text/data.ts";
 import { listWords } from "../../text/lists.ts";
 import { asJson, operationLines } from "./check-lines.ts";
 import type { Verdict } from "./promises.ts";
+
+/** Anomalies whose operations are a writer and the reader of its value. */
+const ofReads: readonly string[] = ["G1a", "G1b"];
+
+/** A read that ended before the write began cannot have seen that write. */
+function remarkOnOrder(
+  { name, operations }: Anomaly,
+  operation: Verdict["operation"],
+  history: RecordedHistory,
+): string | undefined {
+  if (!ofReads.includes(name) || history.hasInvocations === false) return undefined;
+  const [writer, reader] = operations.map(operation);
+  return reader !== undefined && reader.returned < writer!.invoked ? `T2 ended before T1 began. ${earlyReadAdvice}` : undefined;
+}
 
 export function anomalyJson(file: string, ms: number, found: Verdict, history: RecordedHistory, model: Model): string {
   const { anomalies, allowed, ...said } = found.result as Partial<IsolationResult>;
@@ -24,6 +39,7 @@ export function anomalyJson(file: string, ms: number, found: Verdict, history: R
     operations: found.count,
     order: history.order.by,
     notJudged: countUnjudged(history),
+    cause: anomalies?.map((one) => remarkOnOrder(one, found.operation, history)).find(Boolean),
     anomalies: anomalies?.map(full),
     allowed: allowed?.map(full),
   });
@@ -39,14 +55,16 @@ export function anomalyLines({ result, operation }: Verdict, history: RecordedHi
     ...(broken.length > 0 ? [`Weakest that ${broken.length === 1 ? "is" : "are"} broken: ${listWords(broken)}.`] : []),
     ...(allowed.length > 0 ? [`Allowed at this level: ${listWords(allowed.map(({ name }) => name))}.`] : []),
   ].map((line) => `  ${visible(line)}`);
-  for (const { name, count = 1, sentence, operations, cycle } of anomalies) {
+  for (const anomaly of anomalies) {
+    const { name, count = 1, sentence, operations, cycle } = anomaly;
+    const remark = remarkOnOrder(anomaly, operation, history);
     const size = cycle !== undefined ? `, a cycle of ${cycle.length}` : count > 1 ? `, the first of ${count}` : "";
     const arrows = cycle?.map(({ kind, because }, i) => `T${i + 1} -${kind}-> T${((i + 1) % cycle.length) + 1}: ${because}.`);
     lines.push(
       "",
       `  ${name}${size}:`,
       ...operationLines(operations.map(operation), model).map((line, i) => `    T${i + 1}  ${line.trimStart()}`),
-      ...(arrows ?? [sentence]).map((line) => `    ${visible(line)}`),
+      ...[...(arrows ?? [sentence]), ...(remark === undefined ? [] : [remark])].map((line) => `    ${visible(line)}`),
     );
   }
   const more = [...notes, ...remarks(history, "--nil absent")];

@@ -14,7 +14,7 @@ import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { PageEvent, PageFact } from "../../sim/model/pages.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
-import { callerMark, callerNow, followLines, isInPackage, lineNow } from "../nodejs/places.ts";
+import { callerMark, callersNow, followLines, isInPackage, lineNow } from "../nodejs/places.ts";
 import type { BrowserRun } from "./browser-run.ts";
 import { contentsOf, describeNote } from "./indexeddb/notes.ts";
 import type { Neighbour, Profile, TabSlot } from "./profile.ts";
@@ -130,7 +130,7 @@ export class PageLoad implements Neighbour {
     const line = this.isTraced ? lineNow() : undefined;
     // A package has deferred this call, so the stack lacks the page's line. Following promises finds it for later calls, but is slow.
     if (line !== undefined && isInPackage(line)) followLines();
-    const caller = line === undefined ? undefined : callerNow();
+    const caller = line === undefined ? undefined : callersNow();
     return caller === undefined ? line : `${line}${callerMark}${caller}`;
   }
 
@@ -212,8 +212,8 @@ export class PageLoad implements Neighbour {
   }
 }
 
-/** Separates the two lines that `sourceLine` has joined. */
+/** Separates a line from those of its callers, which `sourceLine` has joined to it. */
 function withCaller(event: Omit<PageEvent, "profile">): Omit<PageEvent, "profile"> {
-  const [line, caller] = event.line?.split(callerMark) ?? [];
-  return caller === undefined ? event : { ...event, line, caller };
+  const [line, ...callers] = event.line?.split(callerMark) ?? [];
+  return callers.length === 0 ? event : { ...event, line, caller: callers.join(callerMark) };
 }

@@ -152,12 +152,11 @@ export function lineNow(): string | undefined {
   return (follower && askingLines(deepest)[0]?.text) ?? lineOnStack();
 }
 
-/** The first of the user's lines on the stack that is outside the file of the innermost one. It has called a helper in that file. */
-export function callerNow(): string | undefined {
-  const frames = captureStack(callerNow, deepest, (_error, all) => all);
+/** The user's lines on the stack that have led to the innermost one, joined by `callerMark`. diagnostics/callers.ts chooses one of them. */
+export function callersNow(): string | undefined {
+  const frames = captureStack(callersNow, deepest, (_error, all) => all);
   const lines = frames.map(placeOf).flatMap((place) => (place?.isPackage === false ? place.text : []));
-  const fileOf = (line: string): string => line.slice(0, line.lastIndexOf(":"));
-  return lines.find((line) => fileOf(line) !== fileOf(lines[0]!));
+  return [...new Set(lines)].slice(1, maxLines).join(callerMark) || undefined;
 }
 
 /** Separates a line from those of its callers, which handler-lines.ts takes off again. */

@@ -1,6 +1,7 @@
 /** The story of a run as text. The terminal, story.txt, JUnit and Markdown all print the steps that `causeFor` selects. */
 
 import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
+import { hasContents } from "../cause/trail/index.ts";
 import { heading, type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type Paint, type RunFile, type Setting, wordsOf } from "../reporter.ts";
 import { inspectionLines } from "../servers/failure/inspection.ts";
@@ -78,9 +79,8 @@ export const storyFile: RunFile = {
       const outline = outlineLines(reported, setting);
       return [title, ...more, "", ...outline, "", ...analysisLines(reported), replayOf(reported, out), ""].join("\n");
     }
-    const hasServers = reported.run.story === "servers";
-    // The only line that the steps of a server mark is its write to a socket.
-    const excerpts = source === undefined || hasServers ? [] : excerptsOf(cause, source);
+    // The only line that the steps of a Linux server mark is its write to a socket.
+    const excerpts = source === undefined || !hasContents(reported.run) ? [] : excerptsOf(cause, source);
     const story = [
       ...wrapped(cause.headline, "", "", fileWidth),
       "",

@@ -246,6 +246,11 @@ export function shortSite(site: string): string {
   return visible(site.slice(site.lastIndexOf("/") + 1));
 }
 
+/** "db.js:4", or for a line in a helper, "db.js:4, called from page.js:19". */
+export function placeText(site: string, caller: string | undefined): string {
+  return caller === undefined ? shortSite(site) : `${shortSite(site)}, called from ${shortSite(caller)}`;
+}
+
 /** A line of a Go dependency begins with its import path, of which the last folder is enough: "server/stream.go:5344". */
 export function withoutImportPath(line: string): string {
   return visible(line.replace(/^[^/]*\.[^/]*\/(?:.*\/)?([^/]+\/[^/]+)$/, "$1"));

@@ -12,6 +12,7 @@ export function scenarioView({ scenario, faults, mutation, documents }: Prepared
     clients: scenario.clients,
     servers: scenario.servers.filter(({ spare }) => spare !== true),
     operations: plan.operations,
+    plansFaults: plan.faults.some(({ fault }) => faults.get(fault)?.ordinary !== true),
     firstFaultUs: ({ firstEffectsUs }) =>
       Math.min(
         ...plan.faults.flatMap(({ id, fault }) =>

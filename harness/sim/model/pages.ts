@@ -38,7 +38,7 @@ export interface PageEvent {
   readonly text: string;
   /** The line that began the transaction or the call. */
   readonly line?: string | undefined;
-  /** If that line was called from another of the user's files: the line of that call. */
+  /** If that line is in a helper, which has several callers or a file of its own: the line of the call. */
   readonly caller?: string;
   /** For a transaction: the stores that it has read or written. */
   readonly stores?: readonly string[];

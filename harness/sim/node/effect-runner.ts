@@ -283,8 +283,10 @@ export class EffectRunner {
     if (loop.stop !== undefined || node.incarnation !== incarnation || !node.up) return false;
     if (!node.isHalted) return true;
     // It continues with the next effect when it is resumed.
-    if (next < effects.count) this.postpone(node, effects.rest(next), cause, 0);
-    else if (effects.notes !== undefined) this.traceNotes(node, effects.notes, next, cause);
+    if (next < effects.count) {
+      this.deps.faultEffects.countAll(node.pausedBy);
+      this.postpone(node, effects.rest(next), cause, 0);
+    } else if (effects.notes !== undefined) this.traceNotes(node, effects.notes, next, cause);
     return false;
   }
 

@@ -21,6 +21,8 @@ export interface ServerWorld {
   readonly goRoles?: readonly string[];
   /** The roles that are executables, whose threads can be delayed. */
   readonly executableRoles?: readonly string[];
+  /** Whether Node.js processes or pages run beside its Linux servers. */
+  readonly hasNodeRoles?: boolean;
   /** The roles whose servers a replay can stop for a debugger or a shell. */
   readonly inspectableRoles?: readonly string[];
   /** By role: the names of its nodes, where a compose file fixes them. */

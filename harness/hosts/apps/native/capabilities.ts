@@ -18,6 +18,7 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
     hasCompleteServers: true,
     // Servers wait for elections and leases of several seconds.
     settleUs: 20_000_000,
+    hasNodeRoles,
     ...(!hasNodeRoles && { diskModel: "ext4" }),
     executableRoles: roles.flatMap(({ go, name }) => (go ? [] : name)),
     inspectableRoles: roles.flatMap(({ go, isTester, name }) => (go || isTester ? [] : name)),

@@ -3,6 +3,7 @@
 import type { Recording } from "../../../check/checkers/recording.ts";
 import { warnOfFailures } from "../../containers/common/client-problems.ts";
 import { printing } from "../../machine/printing.ts";
+import { withCallers } from "../../nodejs/diagnostics/callers.ts";
 import { withRequestLines } from "../../nodejs/diagnostics/request-lines.ts";
 import { type TranscriptOptions, withTranscript } from "../../nodejs/diagnostics/transcript.ts";
 import { withSenders } from "../../simulated-databases/senders.ts";
@@ -69,7 +70,9 @@ function explained({ setup, hasServers }: RunInput, { app, stacks }: RunParts, t
     keepsContents: (from, to) => !clients.includes(from) && !clients.includes(to),
     decoder: (bytes, from, to) => (decoderOf(from) ?? decoderOf(to))?.(bytes, from, to),
   };
-  return withSenders(withRequestLines(withTranscript(withStacks, hasServers ? undefined : options)));
+  // Linux servers send each other far more than an app does, and nearly all of it is binary.
+  const hasContents = !hasServers || setup.protocol.world?.hasNodeRoles === true;
+  return withCallers(withSenders(withRequestLines(withTranscript(withStacks, hasContents ? options : undefined))));
 }
 
 function readingsOf({

@@ -4,7 +4,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import { formatData } from "../../words/text.ts";
 import type { CauseStep } from "../step.ts";
 import { type Sighting, type Trail, trailOf } from "../trail/index.ts";
-import { messageText, sightingText } from "../trail/words.ts";
+import { emptyReadText, messageText, sightingText } from "../trail/words.ts";
 import type { Event, Events } from "./events.ts";
 
 const maxSightings = 5;
@@ -23,6 +23,8 @@ export function trailInEvents(run: TracedRun, events: Events): TrailInEvents {
   if (trail === undefined) return { focus: (slice) => slice, detailsOf: () => ({}) };
   const eventOf = ({ record }: Sighting): Event | undefined => events.of(record.n);
   const shown = trail.ranked.filter(eventOf).slice(0, maxSightings);
+  const reads = new Map(trail.emptyReads.map((read) => [events.of(read.response.record.n), read]));
+  const required = [...shown.map(eventOf), ...reads.keys()].filter((event) => event !== undefined);
   const firstInvoke = run.trace.find(({ kind }) => kind === "invoke")?.n ?? 0;
   return {
     focus(slice) {
@@ -30,10 +32,12 @@ export function trailInEvents(run: TracedRun, events: Events): TrailInEvents {
         event,
         relevance < 1 && event.record.n < firstInvoke ? relevance * beforeOperations : relevance,
       ]);
-      return new Map([...lowered, ...shown.map((one): [Event, number] => [eventOf(one)!, 1])]);
+      return new Map([...lowered, ...required.map((event): [Event, number] => [event, 1])]);
     },
     detailsOf(event) {
       const details = shown.filter((one) => eventOf(one) === event).flatMap((one) => detailOf(one, trail, shown));
+      const read = reads.get(event);
+      if (read !== undefined) details.push(emptyReadText(read, trail.value));
       return details.length === 0 ? {} : { details: [...new Set(details)] };
     },
   };

@@ -7,11 +7,11 @@ import { isRecord } from "../../../text/data.ts";
 import { orElse } from "../../../text/or-else.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
-import { control, hasBinaryInBase64 } from "./encoded.ts";
+import { control, hasBinary } from "./encoded.ts";
 
 export interface Carrier {
-  /** "miss": a tab ends before it gets a broadcast. "abort": a write that was rolled back. */
-  readonly kind: "message" | "write" | "broadcast" | "miss" | "abort" | "state";
+  /** "miss": a tab ends before it gets a broadcast. "abort": a write that was rolled back. "statement": one that has written nothing. */
+  readonly kind: "message" | "write" | "broadcast" | "miss" | "abort" | "statement" | "state";
   /** The send or the write. For a state, the last record before it. */
   readonly record: TraceRecord;
   readonly node: string;
@@ -30,6 +30,8 @@ export interface Carrier {
   readonly arrivals: RecordOf<"deliver">[];
   /** It arrived at a connection that was closed. */
   isRefused?: true;
+  /** It arrived only after the violation, so that delivery is not among `arrivals`. */
+  isLate?: true;
 }
 
 /** Bytes, with one character for each. */
@@ -57,7 +59,7 @@ function fromContent(
   isClone = false,
 ): Pick<Carrier, "data" | "raw" | "isOpaque"> {
   const data = isBinary && !isClone ? new Bytes(text, problem, size) : parsed(text);
-  if (decoded === undefined) return { data, isOpaque: isBinary === true || isCut === true || hasBinaryInBase64(text) };
+  if (decoded === undefined) return { data, isOpaque: isBinary === true || isCut === true || hasBinary(text) };
   return { data: decoded, raw: data, isOpaque: isOnlyName(decoded) };
 }
 
@@ -65,11 +67,11 @@ const isOnlyName = (decoded: unknown): boolean =>
   !isRecord(decoded) || Object.entries(decoded).every(([key, value]) => key === "type" || key === "$message" || value === null);
 
 /** How a trace writes byte arrays, and what it leaves out of a state. */
-const hiddenPart = /"\$(?:Buffer|Uint8Array)":|"bytes:[\da-f]|"\(\d+ bytes\)"|"\.\.\.(?: \d+ more)?"/;
+const hiddenPart = /"\$(?:Buffer|Uint8Array)":|"bytes:[\da-f]|"\(?\d+ bytes\)?"|"\.\.\.(?: \d+ more)?"/;
 
 function hasHiddenPart(data: unknown): boolean {
   const text = asJson(data);
-  return hiddenPart.test(text) || hasBinaryInBase64(text);
+  return hiddenPart.test(text) || hasBinary(text);
 }
 
 export const asJson = (data: unknown): string => orElse(() => JSON.stringify(data) ?? "", '"..."');
@@ -103,8 +105,11 @@ function writesIn(record: TraceRecord): Carrier[] {
       ...(place !== undefined && record.name === "storage-commit" && { place: [profile, ...place] }),
     }));
   }
-  if (record.kind === "statement" && record.writes !== undefined && record.error === undefined && !record.blocked)
-    return [{ ...common, name: record.writes.join(", "), data: record.text, isOpaque: /(?:…|\.\.\.|~)$/.test(record.text) }];
+  if (record.kind === "statement") {
+    const { writes = [], error, blocked, text, from } = record;
+    const own = { ...common, name: writes.join(", "), data: text, isOpaque: /(?:…|\.\.\.|~)$/.test(text) };
+    return [writes.length > 0 && error === undefined && !blocked ? own : { ...own, kind: "statement", node: from }];
+  }
   if (record.kind === "write" && !record.record.endsWith("/")) {
     const { value: data, record: name } = record;
     return [{ ...common, name, data, isOpaque: hasHiddenPart(data), place: [record.node, "disk", name] }];
@@ -167,11 +172,14 @@ class Deliveries {
     return messages;
   }
 
-  deliver(record: RecordOf<"deliver">): void {
+  deliver(record: RecordOf<"deliver">, isLate: boolean): void {
     const keys = record.tcp === undefined ? [record.cause] : this.readable(record);
     const messages = keys.flatMap((key) => this.sent.get(key) ?? []);
-    for (const { arrivals } of messages) arrivals.push(record);
-    if (record.tcp !== undefined) this.byArrival.set(record.n, messages);
+    for (const one of messages) {
+      if (isLate) one.isLate = true;
+      else one.arrivals.push(record);
+    }
+    if (record.tcp !== undefined && !isLate) this.byArrival.set(record.n, messages);
   }
 
   private readable({ tcp, message }: RecordOf<"deliver">): string[] {
@@ -186,12 +194,16 @@ class Deliveries {
 }
 
 /** In the order of the run, up to the violation. What clients send and get is left out, since their operations show it. */
-export function carriersOf({ trace, states, history, violation }: TracedRun): Carrier[] {
+export function carriersOf({ trace, states, history, violation, story }: TracedRun): Carrier[] {
   const clients = new Set(history.map(({ client }) => client));
   const deliveries = new Deliveries();
   const all = trace.flatMap((record) => {
-    if (record.atUs > violation!.atUs || clients.has(record.node)) return [];
-    if (record.kind === "deliver") deliveries.deliver(record);
+    if (clients.has(record.node)) return [];
+    const isLate = record.atUs > violation!.atUs;
+    if (record.kind === "deliver") deliveries.deliver(record, isLate);
+    if (isLate) return [];
+    // The trace of Linux servers does not keep all that they write.
+    if (record.kind === "append" && story === "servers") return writesIn(record).map((one) => ({ ...one, isOpaque: true }));
     if (record.kind !== "send") return writesIn(record);
     return record.channel === "message" && !clients.has(record.to) ? deliveries.send(record) : [];
   });

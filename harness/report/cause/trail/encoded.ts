@@ -21,8 +21,13 @@ export function* readingsAsBytes(text: string): Generator<string> {
 /** Most generated ids are shorter. */
 const shortestUnpadded = 32;
 
-/** Whether it has binary data in base64, which may be compressed or encrypted. */
-export function hasBinaryInBase64(text: string): boolean {
+/** How JSON writes those control characters. */
+const escapedControl = /\\u00[01][\da-f]/;
+
+/** Whether a text, or its JSON, holds bytes that may be compressed or encrypted: with one character for each, or in base64. */
+export const hasBinary = (text: string): boolean => control.test(text) || escapedControl.test(text) || hasBinaryInBase64(text);
+
+function hasBinaryInBase64(text: string): boolean {
   return [...text.matchAll(runs.base64)].some(([run]) => {
     const isLikely = run.endsWith("=") ? run.length % 4 === 0 : run.length >= shortestUnpadded && /\d/.test(run);
     return isLikely && /[a-z]/.test(run) && /[A-Z]/.test(run) && control.test(decode(run, "base64"));

@@ -12,6 +12,7 @@ import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { groupBy } from "../../../text/group-by.ts";
 import { type Carrier, carriersOf } from "./carriers.ts";
+import { type EmptyRead, findEmptyReads } from "./empty-reads.ts";
 import { findMatches, type Matches, submittedBy, type Value } from "./match.ts";
 
 export interface Sighting {
@@ -38,6 +39,8 @@ export interface Trail extends Subject, Matches {
   readonly sightings: readonly Sighting[];
   /** Those that are worth showing, the most important first. */
   readonly ranked: readonly Sighting[];
+  /** For a lost value: the reads that looked for it in vain. */
+  readonly emptyReads: readonly EmptyRead[];
 }
 
 const fates: Readonly<Record<string, Subject["fate"]>> = {
@@ -148,9 +151,14 @@ function rank(subject: Subject, all: readonly Sighting[]): Sighting[] {
 
 const known = new WeakMap<TracedRun, Trail | undefined>();
 
-/** Undefined if the finding names no such value, or if a common value cannot be told from other data. Linux servers are not read. */
+/** Whether the trace has the contents of messages. It lacks them if all roles are Linux servers. */
+export function hasContents({ story, trace }: TracedRun): boolean {
+  return story !== "servers" || trace.some((record) => "contents" in record || "page" in record);
+}
+
+/** Undefined if the finding names no such value, or if a common value cannot be told from other data. */
 export function trailOf(run: TracedRun): Trail | undefined {
-  if (!known.has(run)) known.set(run, run.story === "servers" ? undefined : findTrail(run));
+  if (!known.has(run)) known.set(run, hasContents(run) ? findTrail(run) : undefined);
   return known.get(run);
 }
 
@@ -162,5 +170,6 @@ function findTrail(run: TracedRun): Trail | undefined {
   const matches = findMatches(run, carriers, subject.value);
   if (matches.fields?.length === 0) return undefined;
   const sightings = sightingsOf(carriers, matches.having);
-  return { ...subject, ...matches, carriers, sightings, ranked: rank(subject, sightings) };
+  const emptyReads = subject.fate === "lost" ? findEmptyReads(carriers, matches.having, subject.value) : [];
+  return { ...subject, ...matches, carriers, sightings, ranked: rank(subject, sightings), emptyReads };
 }

@@ -8,6 +8,7 @@ import { prepareFile, writeFiles } from "../../../hosts/nodejs/testing/project.t
 import { maskingOf, withoutSecrets } from "../../../run/secrets.ts";
 import { runOnce, runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
+import { lastLinesOf } from "../../servers/failure/last-lines.ts";
 import { causeOf } from "../cause.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-trail-"));
@@ -74,7 +75,7 @@ it("shows the message with a lost item and its response, by their names and with
   expect(told).toMatch(/^device1 sends put \{key: "\$KEY", item: shyFly\} to server/m);
   expect(told).toMatch(/^server receives what device1 sent at 1000.*\nserver sends ack to device1/m);
   expect(ending).toMatch(
-    /^shyFly last appears at 1003\S+ ms, when server received it from device1\. It does not appear in any message that reached device2\.$/,
+    /^shyFly last appears at 1003\S+ ms, when server received it from device1\. It was not found in any message that reached device2\.$/,
   );
 });
 
@@ -93,7 +94,7 @@ it("shows the message of another edit that the failure needs", async () => {
 
 it("does not take a longer word for the item", async () => {
   const { ending } = await tellApp(glue(overSocket("JSON.stringify({ item: item + 's' })")), forgetful);
-  expect(ending).toBe("shyFly does not appear in any message or write.");
+  expect(ending).toBe("shyFly was not found in any message or write.");
 });
 
 it.each([
@@ -112,7 +113,7 @@ it.each([
 it("does not say that compressed data in base64 lacks the item", async () => {
   const encode = "JSON.stringify({ u: deflateSync(JSON.stringify({ item, again: item })).toString('base64') })";
   const { ending } = await tellApp(glue(overSocket(encode)), forgetful);
-  expect(ending).toMatch(/^shyFly does not appear in any readable message or write\. It could not be seen in 1 message /);
+  expect(ending).toMatch(/^shyFly was not found in any readable message or write\. It could not be seen in 1 message /);
 });
 
 it("gives the size that a binary message had before its secret was masked", async () => {
@@ -134,7 +135,7 @@ it("does not say that a compressed message lacks the item, also if the decoder t
   const { told, ending } = await tellApp(glue(compressed, "decodeMessage() { throw new Error('no'); },"), forgetful);
   expect(told).toMatch(/^device1 sends a message \(\d+ bytes.*; decodeMessage threw Error: no\) to server/m);
   expect(ending).toBe(
-    "shyFly does not appear in any readable message or write. It could not be seen in 1 message since its addition, which is binary or cut off.",
+    "shyFly was not found in any readable message or write. It could not be seen in 1 message since its addition, which is binary or cut off.",
   );
 });
 
@@ -272,4 +273,40 @@ workload: { edits: { operations: 2, within: 2s } }\nfaults: []\nplan: [${additio
   expect(decoded.ending).toMatch(/^shyFly last appears at \S+ ms, when n2 received it from n1/);
   expect(decoded.told).toMatch(/put \{item: shyFly\}/);
   expect(decoded.run.digest).toBe(plain.run.digest);
+});
+
+it("shows the read that found nothing, and the line that called the helper of a request", async () => {
+  const server = `import http from "node:http";
+    http.createServer((request, response) => request.resume().on("end", () => response.end(request.method === "GET" ? '{"items":[]}' : "ok"))).listen(3000);`;
+  const device = glue(`
+    const call = (method, body) => fetch("http://server:3000/items", { method, body }).then((response) => response.text());
+    setInterval(() => call("GET"), 700);
+    const edit = ({ item }) => call("POST", JSON.stringify({ items: [item] }));`);
+  const { told } = await tellApp(device, server);
+  expect(told).toMatch(/^device1 sends POST \/items \{items: \[shyFly\]\} to server \(\S+:5, called from \S+:7\)$/m);
+  expect(told).toMatch(/^server responds to GET \/items from device\d without shyFly: \{items: \[\]\}/m);
+});
+
+it("quotes the error that only the wrong replica printed", async () => {
+  const device = glue(`console.log("starting");
+    if (ctx.id === "device2") setTimeout(() => console.error("consumer name already in use"), 50);
+    const edit = ({ item }) => items.push(item);`);
+  const { run } = await tellApp(device, forgetful);
+  expect(lastLinesOf(run).join("\n")).toMatch(
+    /^\nunusual lines that device2 printed last:\n.* ms: consumer name already in use$/,
+  );
+});
+
+it("does not say that compressed text in localStorage lacks the item", async () => {
+  const page = glue(`const edit = ({ item }) => localStorage.setItem("notes", "\\x01" + [...item].reverse().join(""));`);
+  const { ending } = await tellApp(page, forgetful, { role: "tabs: 2, page" });
+  expect(ending).toMatch(/^shyFly was not found in any readable message or write\. It could not be seen in 1 write /);
+});
+
+it("counts a pause that holds back only the rest of a handler", async () => {
+  const page = glue(`const edit = ({ item }) => localStorage.setItem("notes", item);`);
+  const faults = "[{ name: held, pause: storage-commit, when: { fact: storage-commit, nth: 1 }, for: 1ms }]";
+  const { run, headline } = await tellApp(page, forgetful, { role: "tabs: 2, page", faults });
+  expect(run.effects["held"]).toBeGreaterThan(0);
+  expect(headline).toContain("after the faults had ended");
 });

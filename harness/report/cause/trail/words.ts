@@ -6,6 +6,7 @@ import { listWords } from "../../../text/lists.ts";
 import { count, cut, formatData, ms, visible } from "../../words/text.ts";
 import { createdAs } from "../faults/crash.ts";
 import { Bytes, type Carrier } from "./carriers.ts";
+import type { EmptyRead } from "./empty-reads.ts";
 import { control } from "./encoded.ts";
 import { isMessage, lastSighting, type Sighting, sinceRemoval, type Trail } from "./index.ts";
 import { tokenPattern, type Value } from "./match.ts";
@@ -61,11 +62,24 @@ export function messageText(carrier: Carrier, value?: Value): string {
 }
 
 /** What became of a message, as the end of a sentence. Empty if it arrived. */
-export function fateOf({ arrivals, isRefused }: Carrier): string {
-  return arrivals.length === 0 ? ", which never arrives" : isRefused ? ", which arrives after the connection has closed" : "";
+export function fateOf({ arrivals, isRefused, isLate }: Carrier): string {
+  if (arrivals.length === 0) return isLate ? ", which arrives only after the violation" : ", which never arrives";
+  return isRefused ? ", which arrives after the connection has closed" : "";
+}
+
+/** A read that found nothing, as a step of the node of its response. */
+export function emptyReadText({ request, response }: EmptyRead, value: Value): string {
+  if (request.kind === "statement") return `runs ${contentsText(request)}, which finds nothing`;
+  // The name of an HTTP response only repeats its request.
+  const result = response.record.kind === "send" && response.record.tcp !== undefined ? contentsText : messageText;
+  return `responds to ${messageText(request)} from ${request.node} without ${formatData(value)}: ${result(response)}`;
 }
 
 const placeOf = ({ name, record }: Carrier): string => visible(record.kind === "append" ? createdAs(name) : name);
+
+function errorOf({ record }: Carrier): string {
+  return record.kind === "statement" && record.error !== undefined ? `, which fails: ${visible(record.error)}` : "";
+}
 
 /** A sighting as a step of its node. */
 export function sightingText({ how, carrier }: Sighting, value: Value): string {
@@ -81,6 +95,7 @@ export function sightingText({ how, carrier }: Sighting, value: Value): string {
   if (kind === "message") return `sends ${messageText(carrier, value)} to ${to}${fateOf(carrier)}`;
   const contents = contentsText(carrier, name.includes(String(value)) ? undefined : value);
   if (kind === "write") return `writes ${contents} to ${placeOf(carrier)}`;
+  if (kind === "statement") return `runs ${contents}${errorOf(carrier)}`;
   if (kind === "abort") return `does not write ${contents} to ${placeOf(carrier)}`;
   return `${kind === "miss" ? "misses the broadcast" : "broadcasts"} ${contents} on ${JSON.stringify(name)}`;
 }
@@ -95,6 +110,7 @@ function occasionOf({ how, carrier, record, node }: Sighting): string {
         : `${carrier.node} sent it to ${carrier.to}`,
     write: `${node} wrote it to ${placeOf(carrier)}`,
     abort: `${node}'s write of it was aborted`,
+    statement: `${node} used it in a statement`,
     broadcast: `${node} broadcast it${sentTo.length === 0 ? "" : ` to ${listWords(sentTo)}`}`,
     miss: `${node} missed its broadcast`,
     state: `${node} had it in its state`,
@@ -128,7 +144,10 @@ function endingOf(trail: Trail, last: Sighting, hasHidden: boolean): string[] {
     return [`${twice.node} received ${item} a second time at ${ms(twice.record.atUs)} ms, from ${twice.carrier.node}.`];
   const drop = sightings.findLast(({ how, record }) => how === "drop" && record.n >= last.record.n);
   const toReader = sinceRemoval(trail, received).findLast(({ node }) => node === reader);
-  const isElsewhere = reader !== undefined && sightings.some(isMessage) && ![last.node, sightings[0]!.node].includes(reader);
+  // A broadcast has no record of its arrival.
+  const audience = recent.flatMap(({ record }) => (record.kind === "fact" && record.page?.sentTo) || []);
+  const isElsewhere =
+    reader !== undefined && sightings.some(isMessage) && ![last.node, sightings[0]!.node, ...audience].includes(reader);
   const since = trail.removal === undefined ? "" : " after its removal";
   return [
     `${item} last appears ${occasionOf(last)}.`,
@@ -140,7 +159,7 @@ function endingOf(trail: Trail, last: Sighting, hasHidden: boolean): string[] {
     ...(!isElsewhere
       ? []
       : toReader === undefined
-        ? [`It does not appear in any ${hasHidden ? "readable " : ""}message that reached ${reader}${since}.`]
+        ? [`It was not found in any ${hasHidden ? "readable " : ""}message that reached ${reader}${since}.`]
         : [`It last reached ${reader} at ${ms(toReader.record.atUs)} ms.`]),
   ];
 }
@@ -151,7 +170,8 @@ export function trailSentence(trail: Trail | undefined): string | undefined {
   const { value, fields } = trail;
   const last = lastSighting(trail);
   const hidden = hiddenSentence(trail);
-  const absent = `${formatData(value)} does not appear in any ${hidden === undefined ? "" : "readable "}message or write.`;
+  // A program may encode or split a value in a way that no search knows, so only the result of the search is stated.
+  const absent = `${formatData(value)} was not found in any ${hidden === undefined ? "" : "readable "}message or write.`;
   const sentences = [...(last === undefined ? [absent] : endingOf(trail, last, hidden !== undefined)), hidden];
   const where =
     fields &&

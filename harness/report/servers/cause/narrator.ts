@@ -31,11 +31,15 @@ function accountOf(run: TracedRun, words: Words, clues: Clues, abridge: (text: s
   const { operations: named, culprit } = summary;
   const hasServers = run.story === "servers";
   const goroutines = goroutineStory(run, stall?.suspect);
-  const { steps, race, difference, wrong } = isOfApp(run) ? appStory(run, words, { named, culprit, isMinimal }) : {};
+  const { steps, race, difference, wrong, withTrail } = isOfApp(run) ? appStory(run, words, { named, culprit, isMinimal }) : {};
   const change = run.nearest?.change.kind;
   const overlap = race !== undefined && change === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
   const needsAllFaults = hasServers && isMinimal && change === "without-fault" && faultCount(run.plan) > 1;
   const options = { named, wrong, silent: goroutines.deadlocked ?? stall?.suspect, isMinimal, isShrunk };
+  const extend = (draft: Cause, fixedSteps: readonly CauseStep[]): Cause => {
+    const cause = withServerEvidence(run, words, draft, fixedSteps, options);
+    return { ...cause, steps: withTrail!(cause.steps) };
+  };
   return {
     sentence: withDamage(run, abridge(summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence)),
     findings: [goroutines.sentence ?? stall?.sentence, lostWritesSentence(run)],
@@ -50,7 +54,7 @@ function accountOf(run: TracedRun, words: Words, clues: Clues, abridge: (text: s
     sections: goroutines.sections,
     steps,
     race,
-    extend: hasServers ? (draft, fixedSteps) => withServerEvidence(run, words, draft, fixedSteps, options) : undefined,
+    extend: hasServers ? extend : undefined,
   };
 }
 

@@ -10,7 +10,7 @@ import { withNodeNames } from "../words/addresses.ts";
 import { containerOf, isOfPlatform, platformEventOf, withContainer } from "../words/containers.ts";
 import { stackTracesOf } from "./stack-traces.ts";
 import { connectionStates, isStuck } from "./stuck.ts";
-import { unusualLines } from "./unusual-lines.ts";
+import { linesOfWrongReplica, unusualLines } from "./unusual-lines.ts";
 
 const maxLines = 5;
 const longest = 300;
@@ -20,12 +20,14 @@ const maxStuckNodes = 5;
 
 /**
  * Of the node that a violation of the contract or a failed start names, or of the processes that are down while clients wait in vain. If
- * something got stuck in an app, of its other processes too, with the state of their connections. Of the nodes that a failed invariant names, only the unusual lines.
+ * something got stuck in an app, of its other processes too, with the state of their connections. Of a wrong replica and
+ * the nodes that a failed invariant names, only the unusual lines.
  */
 export function lastLinesOf(run: TracedRun): string[] {
   const failed = failedNodes(run);
   const isOfInvariant = run.violation?.family === "invariant" && failed.length === 0 && !isStuck(run);
   if (isOfInvariant && (run.story === "app" || run.story === "program")) return unusualLines(run);
+  if (run.violation?.check === "keeps-edits" && failed.length === 0 && !isStuck(run)) return linesOfWrongReplica(run);
   // The story of Linux servers chooses their log lines by evidence, and they have too many connections to list.
   if (!isStuck(run) || run.story === "servers") {
     const traces = stackTracesOf(run, failed);

@@ -1,6 +1,7 @@
-/** Quotes what the nodes of a failed invariant printed last, apart from their routine output. An error that a library only logs is often the cause. */
+/** Quotes what a wrong replica or the nodes of a failed invariant printed last, apart from their routine output. An error that a library only logs is often the cause. */
 
 import type { TracedRun } from "../../../run/run.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import { namedNodes } from "../../cause/relevance.ts";
 import { repeatsMessage } from "../../cause/repeated-logs.ts";
 import type { RecordOf } from "../../words/events.ts";
@@ -8,6 +9,8 @@ import { cut, ms, visible } from "../../words/text.ts";
 import { patternOf } from "../cause/apps/log-lines.ts";
 
 type Line = RecordOf<"log">;
+
+type PatternOf = (line: Line) => string;
 
 const max = { nodes: 3, lines: 3, length: 200 } as const;
 /** What is printed this soon belongs to the start, even if a fault has begun. */
@@ -26,7 +29,7 @@ function printedLines({ trace, violation }: TracedRun): Line[] {
 }
 
 /** The patterns of lines that were printed before any fault. In a run without faults, those that all printing nodes share. */
-function routinePatterns({ trace }: TracedRun, lines: readonly Line[]): Set<string> {
+function routinePatterns({ trace }: TracedRun, lines: readonly Line[], patternOf: PatternOf): Set<string> {
   const faultUs = trace.find(({ kind }) => kind === "fault")?.atUs;
   const routine = new Set(lines.filter(({ atUs }) => atUs < Math.max(faultUs ?? 0, startUs)).map(patternOf));
   const nodes = [...new Set(lines.map(({ node }) => node))];
@@ -35,22 +38,35 @@ function routinePatterns({ trace }: TracedRun, lines: readonly Line[]): Set<stri
   return new Set([...routine, ...[...printed[0]!].filter((pattern) => printed.every((own) => own.has(pattern)))]);
 }
 
-/** Each pattern is shown once, with the time of its first line. */
 export function unusualLines(run: TracedRun): string[] {
   const lines = printedLines(run);
-  const routine = routinePatterns(run, lines);
-  return namedNodes(run)
-    .slice(0, max.nodes)
-    .flatMap((node) => {
-      const series = new Map<string, Line[]>();
-      for (const line of lines.filter((one) => one.node === node)) {
-        const pattern = patternOf(line);
-        if (!routine.has(pattern)) (series.get(pattern) ?? series.set(pattern, []).get(pattern)!).push(line);
-      }
-      const quoted = [...series.values()].slice(-max.lines).map((alike) => {
-        const { atUs, message } = alike[0]!;
-        return `  ${ms(atUs)} ms: ${visible(cut(String(message), max.length))}${alike.length > 1 ? ` (${alike.length} such lines)` : ""}`;
-      });
-      return quoted.length === 0 ? [] : ["", `unusual lines that ${node} printed last:`, ...quoted];
+  return quote(namedNodes(run), lines, routinePatterns(run, lines, patternOf), patternOf);
+}
+
+/** A replica may have failed before any fault, so a line is routine only if another node prints it too. */
+export function linesOfWrongReplica(run: TracedRun): string[] {
+  const node = run.violation!.data?.["node"];
+  const replicas = typeof node === "string" ? [node] : namedNodes(run);
+  const items = new Set(run.history.map(({ input }) => input["item"]));
+  const withoutItems: PatternOf = (line) => patternOf(line).replace(/\w+/g, (word) => (items.has(word) ? "#" : word));
+  const lines = printedLines(run);
+  const printers = groupBy(lines, withoutItems);
+  const isShared = (pattern: string): boolean => printers.get(pattern)!.some((line, _, [first]) => line.node !== first!.node);
+  return quote(replicas, lines, new Set([...routinePatterns(run, lines, withoutItems)].filter(isShared)), withoutItems);
+}
+
+/** Each pattern is shown once, with the time of its first line. */
+function quote(nodes: readonly string[], lines: readonly Line[], routine: ReadonlySet<string>, patternOf: PatternOf): string[] {
+  return nodes.slice(0, max.nodes).flatMap((node) => {
+    const series = new Map<string, Line[]>();
+    for (const line of lines.filter((one) => one.node === node)) {
+      const pattern = patternOf(line);
+      if (!routine.has(pattern)) (series.get(pattern) ?? series.set(pattern, []).get(pattern)!).push(line);
+    }
+    const quoted = [...series.values()].slice(-max.lines).map((alike) => {
+      const { atUs, message } = alike[0]!;
+      return `  ${ms(atUs)} ms: ${visible(cut(String(message), max.length))}${alike.length > 1 ? ` (${alike.length} such lines)` : ""}`;
     });
+    return quoted.length === 0 ? [] : ["", `unusual lines that ${node} printed last:`, ...quoted];
+  });
 }

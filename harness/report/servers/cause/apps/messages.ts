@@ -4,15 +4,16 @@
  */
 
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
+import type { PageEvent } from "../../../../sim/model/pages.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { groupBy } from "../../../../text/group-by.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { type Carrier, carriersOf } from "../../../cause/trail/carriers.ts";
 import { lastSighting, type Sighting, sinceRemoval, type Trail, trailOf } from "../../../cause/trail/index.ts";
-import { fateOf, messageText, sightingText } from "../../../cause/trail/words.ts";
-import { shortSite } from "../../../words/events.ts";
+import { emptyReadText, fateOf, messageText, sightingText } from "../../../cause/trail/words.ts";
+import { placeText } from "../../../words/events.ts";
 import { ms } from "../../../words/text.ts";
-import { editRequests } from "./owners.ts";
+import { connectionOf, editRequests } from "./owners.ts";
 
 const max = { sightings: 9, ofEdits: 4, next: 4, lost: 2 } as const;
 /** Messages this close in time may have to do with each other, in µs. */
@@ -94,12 +95,19 @@ function draftsOf(run: TracedRun, operations: readonly RecordedOperation[]): Dra
     ...messagesOfEdits(run, trail, operations),
   ]);
   for (const { carrier } of shown) others.delete(carrier);
-  return [...shown.map((one) => sightingDraft(one, trail!, shown)), ...[...others].map(sendDraft)];
+  const reads = (trail?.emptyReads ?? []).map((read): Draft => {
+    const carrier = read.response;
+    others.delete(carrier);
+    return { record: carrier.record, carrier, who: carrier.node, text: emptyReadText(read, trail!.value) };
+  });
+  return [...shown.map((one) => sightingDraft(one, trail!, shown)), ...reads, ...[...others].map(sendDraft)];
 }
 
 function stepOf({ record, carrier, who, text }: Draft): CauseStep {
-  const own = record.kind === "fact" ? record.page?.line : record.site;
-  const site = record.kind === "deliver" || carrier.kind === "state" ? undefined : own;
+  // The bytes of a request are sent later, and from elsewhere, than the call that made it.
+  const call: Pick<PageEvent, "line" | "caller"> | undefined =
+    record.kind === "fact" ? record.page : record.kind === "send" && record.tcp === "data" ? Object(record.message) : undefined;
+  const site = record.kind === "deliver" || carrier.kind === "state" ? undefined : (call?.line ?? record.site);
   const step = {
     n: record.n,
     atUs: record.atUs,
@@ -107,7 +115,7 @@ function stepOf({ record, carrier, who, text }: Draft): CauseStep {
     changes: [],
     weight: carrier.kind === "message" ? "message" : "fact",
   } as const;
-  return site === undefined ? { ...step, text } : { ...step, text: `${text} (${shortSite(site)})`, site };
+  return site === undefined ? { ...step, text } : { ...step, text: `${text} (${placeText(site, call?.caller)})`, site };
 }
 
 /** A write takes in the steps of the file calls that go with it, such as its sync and a rename. */
@@ -131,7 +139,9 @@ export function withMessageSteps(
     const { record, carrier, who, text } = draft;
     const together = [...all].filter((step) => step.who === who && step.atUs === record.atUs).sort((a, b) => a.n - b.n);
     const own = carrier.kind === "state" ? undefined : together.find(({ n }) => n === record.n);
-    const isServed = together.some((step) => factOf(step)?.request !== undefined && step.text.includes(value));
+    // The step of an HTTP response shows that and its request, but not what the server passed on to the next tier.
+    const isPassedOn = record.kind === "send" && connectionOf(record) > 0;
+    const isServed = !isPassedOn && together.some((step) => factOf(step)?.request !== undefined && step.text.includes(value));
     if (record.kind === "statement" ? own !== undefined : carrier.kind === "message" && isServed) continue;
     if (own !== undefined && carrier.kind !== "message") {
       if (own.text.includes(value)) continue;

@@ -10,7 +10,7 @@ import { groupBy } from "../../../../text/group-by.ts";
 import { listWords } from "../../../../text/lists.ts";
 import { endOfStop } from "../../../cause/faults/crash.ts";
 import type { CauseStep } from "../../../cause/step.ts";
-import { type RecordOf, shortSite } from "../../../words/events.ts";
+import { placeText, type RecordOf } from "../../../words/events.ts";
 import { cut, formatRoughDuration, visible } from "../../../words/text.ts";
 import { editRequests } from "./owners.ts";
 
@@ -91,7 +91,7 @@ function rankFacts(
 
 /** `savesItem`: it is the first commit that has the item of the violation. */
 function factStep({ n, atUs, node, name, page }: TabFact, savesItem: boolean): CauseStep {
-  const { line, missedBy = [] } = page;
+  const { line, caller, missedBy = [] } = page;
   const missed = missedBy.length === 0 ? "" : `; ${missedBy.join(" and ")} ${missedBy.length === 1 ? "is" : "are"} not listening`;
   const text = cut(visible(page.text).replace(longHash, "$1~"), max.length);
   const step = { n, atUs, who: node, changes: [], weight: "fact" } as const;
@@ -99,9 +99,9 @@ function factStep({ n, atUs, node, name, page }: TabFact, savesItem: boolean): C
   const isMarked = savesItem || name === "storage-abort" || name === "uncaught-error";
   return {
     ...step,
-    text: `${text} (${shortSite(line)})${missed}`,
+    text: `${text} (${placeText(line, caller)})${missed}`,
     site: line,
-    ...(isMarked && { marks: [{ site: line, says: `${node}: ${text}` }] }),
+    ...(isMarked && { marks: [{ site: caller ?? line, says: `${node}: ${text}` }] }),
   };
 }
 

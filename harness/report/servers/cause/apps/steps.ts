@@ -4,6 +4,7 @@ import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { faultSteps } from "../../../cause/faults/steps.ts";
 import type { CauseStep } from "../../../cause/step.ts";
+import { hasContents } from "../../../cause/trail/index.ts";
 import type { Words } from "../../../reporter.ts";
 import { eventWords, receiptText, shortSite, withShortIds } from "../../../words/events.ts";
 import { operationWords } from "../../../words/operations.ts";
@@ -27,6 +28,8 @@ export interface AppStory {
   readonly difference: Difference | undefined;
   /** The operation whose response is wrong. */
   readonly wrong: RecordedOperation | undefined;
+  /** Adds what tabs and messages did with the value of the finding. Only the steps of Linux servers lack that, until they are chosen. */
+  withTrail(steps: readonly CauseStep[]): readonly CauseStep[];
 }
 
 const maxResent = 4;
@@ -79,29 +82,30 @@ export function appStory(run: TracedRun, words: Words, { named, culprit, isMinim
     ),
     ...chosen.acts.map((act) => actStep(act, sideOf(act.owner))),
   ];
-  const steps = hasServers
-    ? common
-    : withPageSteps(
-        run,
-        [
-          ...common,
-          ...resent.slice(-maxResent),
-          ...logSteps(run.trace, faults, acts, clients).filter(({ atUs }) => atUs <= endUs),
-          ...handlerSteps(run, acts, handler),
-        ],
-        chosen.operations,
-      );
+  const ofApp = (): CauseStep[] => [
+    ...resent.slice(-maxResent),
+    ...logSteps(run.trace, faults, acts, clients).filter(({ atUs }) => atUs <= endUs),
+    ...handlerSteps(run, acts, handler),
+  ];
   const heading = ({ id, client }: RecordedOperation): string =>
     `${client}: ${cut(jobs.get(id)?.name ?? withShortIds(operations.asked(id)), longestOperation)}`;
-  // Each record is shown once. Its last step wins.
-  const once = [...new Map(steps.map((step) => [step.n, step])).values()];
-  const all = hasServers ? once : withMessageSteps(run, once, chosen.operations);
+  const withTrail = (given: readonly CauseStep[]): CauseStep[] => withTrailSteps(run, given, chosen.operations);
   return {
-    steps: all.map((step) => ({ ...step, text: withShortIds(step.text) })),
+    steps: hasServers ? oncePerRecord(common).map(shortened) : withTrail([...common, ...ofApp()]),
+    withTrail: (given) => (hasContents(run) ? withTrail(given) : given),
     race: race && [heading(race[0]), heading(race[1])],
     difference,
     wrong,
   };
+}
+
+/** The last step of a record wins. */
+const oncePerRecord = (steps: readonly CauseStep[]): CauseStep[] => [...new Map(steps.map((step) => [step.n, step])).values()];
+
+const shortened = (step: CauseStep): CauseStep => ({ ...step, text: withShortIds(step.text) });
+
+function withTrailSteps(run: TracedRun, steps: readonly CauseStep[], operations: readonly RecordedOperation[]): CauseStep[] {
+  return withMessageSteps(run, oncePerRecord(withPageSteps(run, steps, operations)), operations).map(shortened);
 }
 
 /** Explains the event at which the run failed: a request that crossed a close, or else its message, if no act of the handler shows it. */

@@ -1,0 +1,75 @@
+/** Whatever a story says is absent is absent from its trace, in many generated failures. */
+
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { prepareFile, writeFiles } from "../../hosts/nodejs/testing/project.ts";
+import type { TracedRun } from "../../run/run.ts";
+import { runTraced } from "../../run/simulate.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
+import { causeOf } from "./cause.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "seedquake-absences-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+mkdirSync(join(folder, "node_modules"));
+symlinkSync(join(import.meta.dirname, "../../.."), join(folder, "node_modules/seedquake"), "junction");
+
+/** Each node passes an item on to its neighbour only, in a form that it picks at its start, and so the replicas diverge. */
+const protocol = `export const protocol = {
+  name: "forgetful", description: "", transport: "datagram", roles: [{ name: "server", default: 3, min: 3 }], workloads: ["edits"],
+  client: { target: "any", tryMs: 100, timeoutMs: 300, retry: false }, tolerates: () => ({ wiped: 0 }), invariants: [], mutants: [],
+  create(ctx) {
+    const items = new Set();
+    const forms = [(item) => item, (item) => item, (item) => "\\x01" + [...item].reverse().join(""), () => "nothing"];
+    const form = forms[Math.floor(Math.random() * forms.length)];
+    const next = ctx.nodes("server")[(ctx.nodes("server").indexOf(ctx.id) + 1) % 3];
+    return { onMessage() {}, onRequest(request) {
+      const { f, item } = request.op;
+      if (f === "add") items.add(item), ctx.send(next, { type: "put", item: form(item) });
+      ctx.reply(request, f === "read" ? [...items] : null);
+    } };
+  },
+};`;
+
+/** The records between the nodes that have the item, as it is or in the packed form. */
+function recordsWith({ trace, violation }: TracedRun, form: "plain" | "packed"): TraceRecord[] {
+  const item = String(violation!.data!["item"]);
+  const text = form === "plain" ? item : [...item].reverse().join("");
+  return trace.filter((one) => "channel" in one && one.channel === "message" && JSON.stringify(one.message).includes(text));
+}
+
+const arrivalsAt = (records: readonly TraceRecord[], at: string, { violation }: TracedRun): TraceRecord[] =>
+  records.filter(({ kind, node, atUs }) => kind === "deliver" && node === at && atUs <= violation!.atUs);
+
+/** Each sentence, with the records that would contradict it. */
+const claims: readonly (readonly [RegExp, (run: TracedRun, match: RegExpMatchArray) => readonly TraceRecord[]])[] = [
+  [/there was no fault/, ({ trace }) => trace.filter((one) => one.kind === "fault" && one.fault !== "bias")],
+  [/not found in any message or write/, (run) => [...recordsWith(run, "plain"), ...recordsWith(run, "packed")]],
+  [/not found in any readable message or write/, (run) => recordsWith(run, "plain")],
+  [/not found in any (?:readable )?message that reached (\w+)/, (run, [, at]) => arrivalsAt(recordsWith(run, "plain"), at!, run)],
+  [/in a message that never arrives/, (run) => recordsWith(run, "plain").filter(({ kind }) => kind === "deliver")],
+];
+
+it("states no absence that the trace contradicts", async () => {
+  const faults = ["[]", "[{ pause: any, at: 1.9s, for: 1ms }]", "[{ loss: all, share: 50% }]", "[tolerated]"];
+  const counts = claims.map(() => 0);
+  for (const [i, list] of faults.entries()) {
+    const scenario = `protocol: ./forgetful.mjs\nworkload: { edits: { operations: 3, within: 2s, mix: { add: 1 } } }\nsettle: 2s`;
+    writeFiles(folder, { "forgetful.mjs": protocol, [`${i}.yaml`]: `${scenario}\nfaults: ${list}` });
+    const prepared = await prepareFile(join(folder, `${i}.yaml`));
+    for (let seed = 1; seed <= 40; seed++) {
+      const run = await inMacrotask(() => runTraced(prepared, seed));
+      if (run.violation?.data?.["item"] === undefined) continue;
+      const { headline, nearest } = causeOf(run, prepared.workload)!;
+      for (const [claim, [sentence, contradictions]] of claims.entries()) {
+        const match = `${headline} ${nearest}`.match(sentence);
+        if (match === null) continue;
+        counts[claim]!++;
+        expect(contradictions(run, match), `${list}, seed ${seed}: ${match[0]}`).toEqual([]);
+      }
+    }
+  }
+  expect(Math.min(...counts), `how often each sentence occurred: ${counts}`).toBeGreaterThan(2);
+});
