@@ -244,7 +244,7 @@ function writtenBy({ input }: FileOperation): readonly unknown[] {
   const { f, value, to } = (typeof input === "object" && input !== null ? input : {}) as Fields;
   if (f === "cas") return [to];
   if (f === "txn" && Array.isArray(value))
-    return (value as readonly (readonly unknown[])[]).flatMap(([kind, , one]) => (kind === "write" ? [one] : []));
+    return (value as readonly (readonly unknown[])[]).flatMap(([kind, , one]) => (kind === "read" ? [] : [one]));
   return f === "contains" || f === "remove" || value === undefined || value === null ? [] : [value];
 }
 
@@ -255,7 +255,9 @@ function seenBy({ input, output, outcome }: FileOperation): readonly unknown[] {
   if (f === "cas") return output === true ? [(input as { readonly from: unknown }).from] : [];
   if (f === "contains") return output === true ? [value] : [];
   if (f === "txn" && Array.isArray(output))
-    return (output as readonly (readonly unknown[])[]).flatMap(([kind, , one]) => (kind === "read" && one !== null ? [one] : []));
+    return (output as readonly (readonly unknown[])[]).flatMap(([kind, , one]) =>
+      kind === "read" && one !== null ? [one].flat() : [],
+    );
   if (Array.isArray(output)) return output;
   return output === null || typeof output === "boolean" || output === undefined ? [] : [output];
 }

@@ -129,8 +129,8 @@ it.skipIf(!existsSync("/dev/full"))("a full standard output is one line and stat
 it("remarks on a read that ended before the aborted write of its value began", async () => {
   const write: Call = [0, "txn", "[[:append 1 5]]", "[[:append 1 5]]", "fail"];
   const reading: Call = [1, "txn", "[[:r 1 nil]]", "[[:r 1 [5]]]"];
-  expect((await check(edn(reading, write), "list-append")).out).toContain("T2 ended before T1 began. The value may be left over");
-  expect((await check(edn(write, reading), "list-append")).out).toMatch(
-    /and failed, but T2 read 1 = \[5\]\.\n(?!.*ended before)/,
-  );
+  const level = ["list-append", "--consistency", "serializable"];
+  expect((await check(edn(reading, write), ...level)).out).toContain("T2 ended before T1 began. The value may be left over");
+  expect((await check(edn(reading, write), "list-append")).out).toMatch(/process 1, .* ended before process 0, .* began\./);
+  expect((await check(edn(write, reading), ...level)).out).toMatch(/and failed, but T2 read key 1 = \[5\]\.\n(?!.*ended before)/);
 });

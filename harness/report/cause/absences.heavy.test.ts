@@ -16,18 +16,16 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 mkdirSync(join(folder, "node_modules"));
 symlinkSync(join(import.meta.dirname, "../../.."), join(folder, "node_modules/seedquake"), "junction");
 
-/** Each node passes an item on to its neighbour only, in a form that it picks at its start, and so the replicas diverge. */
+/** Each node passes an item on to one other, in a random form, and that one ignores it. So the replicas diverge. */
 const protocol = `export const protocol = {
   name: "forgetful", description: "", transport: "datagram", roles: [{ name: "server", default: 3, min: 3 }], workloads: ["edits"],
   client: { target: "any", tryMs: 100, timeoutMs: 300, retry: false }, tolerates: () => ({ wiped: 0 }), invariants: [], mutants: [],
   create(ctx) {
     const items = new Set();
     const forms = [(item) => item, (item) => item, (item) => "\\x01" + [...item].reverse().join(""), () => "nothing"];
-    const form = forms[Math.floor(Math.random() * forms.length)];
-    const next = ctx.nodes("server")[(ctx.nodes("server").indexOf(ctx.id) + 1) % 3];
     return { onMessage() {}, onRequest(request) {
       const { f, item } = request.op;
-      if (f === "add") items.add(item), ctx.send(next, { type: "put", item: form(item) });
+      if (f === "add") items.add(item), ctx.send(ctx.random.pick(ctx.peers), { type: "put", item: ctx.random.pick(forms)(item) });
       ctx.reply(request, f === "read" ? [...items] : null);
     } };
   },
