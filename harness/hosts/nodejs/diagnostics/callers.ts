@@ -32,6 +32,6 @@ export function withCallers(trace: readonly TraceRecord[]): TraceRecord[] {
     const caller = chooseCaller(stack, ways.get(stack[0]!)!);
     const replace = <Part>({ caller: _all, ...part }: Part & { caller?: string }) => ({ ...part, ...(caller && { caller }) });
     if (record.kind === "fact") return { ...record, page: replace(record.page!) };
-    return { ...record, message: replace(Object(record).message) };
+    return record.kind === "send" ? { ...record, message: replace(Object(record.message)) } : record;
   });
 }
