@@ -46,6 +46,7 @@ const items: [item: Item, datagrams: string, stream: string | undefined][] = [
   [{ loss: link, share: "100%", message: ["A", "C"] }, "B@21", undefined],
   [{ hold: link, message: "B" }, "A@11 C@31 B@50", "A@11 B@50 C@50"],
   [{ "slow-link": link, extra: "15ms", message: "B" }, "A@11 C@31 B@36", "A@11 B@36 C@36"],
+  [{ "slow-lane": link, share: "100%", extra: "15ms", message: "B" }, "A@11 C@31 B@36", "A@11 B@36 C@36"],
   [{ duplicate: link, share: "100%", message: "B" }, "A@11 B@21 B@21 C@31", undefined],
 ];
 

@@ -23,6 +23,7 @@ export const slowLane = linkFault<"slow-lane", Options, Lane>({
   effect: "a message was delayed behind later ones",
   traits: { delaysMessages: true },
   whose: "whose messages may be late",
+  filtersMessages: true,
   options: {
     share: shares.describe(`the share of messages, a percentage or a range (default ${usualShare})`).optional(),
     extra: durations.describe(`how much later they arrive, or a range (default ${usualExtra})`).optional(),
@@ -38,6 +39,7 @@ export const slowLane = linkFault<"slow-lane", Options, Lane>({
     ...shrinkAmount(lane.extraUs, minUs).map((extraUs) => ({ ...lane, extraUs })),
   ],
   // A zero delay must not count as an effect.
-  begin: (world, id, link, lane) => world.degradeLink(id, link, lane.extraUs === 0 ? {} : { slowLane: lane }),
+  begin: (world, id, link, { ppm, extraUs, types }) =>
+    world.degradeLink(id, link, extraUs === 0 ? {} : { slowLane: { ppm, extraUs }, types }),
   end: (world, id, link) => world.restoreLink(id, link),
 });

@@ -203,7 +203,8 @@ export class Network<M> {
       }
     }
     if (fate.lost) return;
-    for (const [id, { slowLane, rate }] of worseBy) {
+    for (const [id, { slowLane, rate, types }] of worseBy) {
+      if (types !== undefined && !hasType(message, types)) continue;
       if (slowLane !== undefined && finish(mix(mix(key, hashText(id)), 6)) < threshold(slowLane.ppm)) {
         fate.delayUs += slowLane.extraUs;
         this.slowLanesEmptyUs = Math.max(this.slowLanesEmptyUs, nowUs + fate.delayUs);
