@@ -104,6 +104,7 @@ export type GeneralStrategyName =
   | "swarm"
   | "places"
   | "fates"
+  | "lanes"
   | "pct"
   | "pos"
   | "coverage"

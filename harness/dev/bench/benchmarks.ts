@@ -14,6 +14,7 @@ export const benchmarks: Readonly<Record<string, string>> = {
   invariants: "how many mutants the suggested invariants find",
   baseline: "whether a known bug hides a second one, or causes false alarms",
   regressions: "how many saved regressions still fail after edits that leave their bugs",
+  strategies: "the failing runs per CPU second of search strategies, on rare mutants or on any scenario",
   forecast: "how well the forecast predicts that more seeds will find a bug",
   "start-up": "the duration of short commands, compared with an empty Node.js process",
   commands: "the duration of the commands in an edit-and-run loop",
