@@ -7,7 +7,6 @@ import { coverage } from "./strategies/coverage.ts";
 import { crashPoints, pointsOfARun } from "./strategies/crash-points.ts";
 import { exhaustive, exhaustiveRoot } from "./strategies/exhaustive.ts";
 import { fates } from "./strategies/fates.ts";
-import { lanes } from "./strategies/lanes/index.ts";
 import { withLongOutages } from "./strategies/long-outage.ts";
 import { avoidIdleSpares } from "./strategies/membership/idle-spares.ts";
 import { mixture } from "./strategies/mixture.ts";
@@ -37,7 +36,6 @@ const strategies = {
   swarm,
   places,
   fates,
-  lanes,
   pct,
   pos,
   "crash-points": crashPoints,

@@ -1,6 +1,5 @@
 /** Finds what a strategy has added to a plan beyond what its scenario asks for. Such runs do not count for `require: { answered }`. */
 
-import { hasLanes } from "../planner/strategies/lanes/index.ts";
 import { givesOrders } from "../planner/strategies/orders.ts";
 import { hasFaultsAfterRareEvents } from "../planner/strategies/rare-events.ts";
 import type { Plan } from "../worlds/scenario.ts";
@@ -8,7 +7,7 @@ import type { Prepared } from "./prepared.ts";
 import type { PlanAdditions } from "./run.ts";
 
 export function additionsOf(prepared: Prepared, plan: Plan): PlanAdditions {
-  const hasAddedFaults = plan.longOutage !== undefined || hasLanes(plan) || hasFaultsAfterRareEvents(prepared.scenario, plan);
+  const hasAddedFaults = plan.longOutage !== undefined || hasFaultsAfterRareEvents(prepared.scenario, plan);
   return { ...(hasExtras(prepared, plan) && { hasExtras: true }), ...(hasAddedFaults && { hasAddedFaults }) };
 }
 

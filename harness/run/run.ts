@@ -108,7 +108,7 @@ export interface RunObservations {
 export interface PlanAdditions {
   /** The strategy has generated options, added clients, given orders, removed servers, or made an outage very long. */
   readonly hasExtras?: true;
-  /** The strategy has added a long outage, faults after rare events or those of `lanes`, so there are more than the scenario asks for. */
+  /** The strategy has added a long outage, or faults after rare events, so there are more than the scenario asks for. */
   readonly hasAddedFaults?: true;
 }
 

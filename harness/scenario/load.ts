@@ -370,8 +370,7 @@ function compile(
     !limitsOwnLoad(file) &&
     protocol.createClient === undefined &&
     (workload.script ?? workload.driver) === undefined &&
-    (file.strategy === undefined || file.strategy === "lanes") &&
-    [observe, old, zoned].every((key) => key === undefined);
+    [file.strategy, observe, old, zoned].every((key) => key === undefined);
   const extraClients = isLoadOpen ? compileExtraClients(file, cluster.servers) : undefined;
   const notes = [...notesOf(file, protocol), ...readProgramKeys(file, protocol, world, report)];
   return {

@@ -14,8 +14,6 @@ export const strategies = {
     "starts faults at moments chosen by their type instead of their time, so that a rare handler is hit as often as a busy one",
   fates:
     "delays, duplicates or drops single messages chosen by their type, as far as the scenario allows it. For a Maelstrom node, also those that it sends in reaction to a type",
-  lanes:
-    "loses or delays many messages of a few types between a few roles for the whole run, and cuts single links one after another, as far as the scenario allows it. Some runs have fewer keys or more clients. Apps get only those, because TCP has no types of message",
   pct: "gives links priorities that change a few times in a run; messages on the lowest-priority links arrive as late as the network allows",
   pos: "gives every message its own priority, so that racing messages arrive in any order that the network allows",
   coverage: "keeps plans whose runs reached something new, and changes them slightly to make the next ones",

@@ -104,7 +104,6 @@ export type GeneralStrategyName =
   | "swarm"
   | "places"
   | "fates"
-  | "lanes"
   | "pct"
   | "pos"
   | "coverage"

@@ -4,7 +4,6 @@ import type { PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import { handlerKind, messageTypeOf } from "../../sim/contract/handler-kinds.ts";
 import { type Effects, effectKind, isPersisting, type MomentWord, momentOf, type Observer } from "../../sim/index.ts";
-import { channelNumber } from "../../sim/model/events.ts";
 import type { Chance } from "./chance.ts";
 
 /** A kind of event: a named effect, a message arriving, or a timer firing. */
@@ -28,19 +27,11 @@ export interface Cut {
   readonly at: Map<NodeId, number>;
 }
 
-/** A type of message that one server has sent to another. */
-export interface Route {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly type: string;
-}
-
 export interface EventCounts {
   /** The number of planning runs. */
   readonly runs: number;
   readonly kinds: readonly Kind[];
   readonly cuts: readonly Cut[];
-  readonly routes: readonly Route[];
   /** The longest time for which a server set a timer. */
   readonly longestTimerUs: number;
 }
@@ -51,7 +42,6 @@ const maxPlaces = 12;
 export class Census {
   private readonly kinds = new Map<string, Kind>();
   private readonly cuts = new Map<string, Cut>();
-  private readonly routes = new Map<string, Route>();
   private runs = 0;
   private longestTimerUs = 0;
 
@@ -60,7 +50,6 @@ export class Census {
     this.runs++;
     return (node, handler, effects, { atUs, kind, subject }) => {
       if (!node.isClient) this.timers(effects, atUs);
-      if (!node.isClient) this.sends(node.id, effects);
       this.handler(node.id, kind, subject);
       this.effects(node.id, handler, effects);
     };
@@ -73,14 +62,6 @@ export class Census {
   private timers({ count, kinds, numbers }: Effects, atUs: number): void {
     for (let i = 0; i < count; i++) {
       if (kinds[i] === effectKind.setTimer) this.longestTimerUs = Math.max(this.longestTimerUs, numbers[i]! - atUs);
-    }
-  }
-
-  private sends(from: NodeId, { count, kinds, subjects, details, numbers }: Effects): void {
-    for (let i = 0; i < count; i++) {
-      if (kinds[i] !== effectKind.send || numbers[i] !== channelNumber.message) continue;
-      const [to, type] = [(subjects[i] as { readonly id: NodeId }).id, messageTypeOf(details[i])];
-      if (type !== undefined) this.routes.set(`${from}\n${to}\n${type}`, { from, to, type });
     }
   }
 
@@ -118,8 +99,7 @@ export class Census {
   }
 
   counts(): EventCounts {
-    const { runs, kinds, cuts, routes, longestTimerUs } = this;
-    return { runs, kinds: sortValues(kinds), cuts: sortValues(cuts), routes: sortValues(routes), longestTimerUs };
+    return { runs: this.runs, kinds: sortValues(this.kinds), cuts: sortValues(this.cuts), longestTimerUs: this.longestTimerUs };
   }
 }
 

@@ -86,7 +86,7 @@ describe.each(strategyNames)("%s", (name) => {
         expect(scripted(plan.faults)).toEqual(scripted(right.plan(seed).faults));
       expect(new Set(plan.faults.map(({ id }) => id)).size).toBe(plan.faults.length);
       for (const fault of plan.faults) {
-        if (["fate", "rival", "search-lane"].includes(itemOf(fault.id))) {
+        if (["fate", "rival"].includes(itemOf(fault.id))) {
           expect(mayBefall).toContain(fault.fault);
           if (itemOf(fault.id) === "fate") expect(fault.moment).toMatchObject({ place: "before", what: "send" });
           // The longest hold; and nothing is lost where the network loses nothing.

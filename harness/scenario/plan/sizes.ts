@@ -30,9 +30,7 @@ export function sized(scenario: Scenario, rootSeed: number): Scenario {
     return [role, min + (stream("size", role, rootSeed)() % (max - min + 1))];
   });
   const generated = withMembers(fixed, Object.fromEntries(counts));
-  // The strategy "lanes" looks for contention, so two of its three seeds have the extra clients.
-  const isCrowded = scenario.strategy === "lanes" ? rootSeed % 3 !== 1 : rootSeed % extraClientsEvery === 0;
-  if (extraClients === undefined || !isCrowded) return generated;
+  if (extraClients === undefined || rootSeed % extraClientsEvery !== 0) return generated;
   const clients = [...scenario.clients, ...extraClients];
   // Every client sends final requests after the faults, and a system that was fast enough for fewer of them must still be.
   const settleUs = Math.ceil((scenario.settleUs * clients.length) / scenario.clients.length);

@@ -1,5 +1,5 @@
 /**
- * npm run bench -- strategies [--strategies mixture,lanes] [--seconds 5] [--first] SUBJECT...: counts the failing runs of each strategy in the same
+ * npm run bench -- strategies [--strategies mixture,random] [--seconds 5] [--first] SUBJECT...: counts the failing runs of each strategy in the same
  * CPU time, without shrinking. The strategies take turns in one thread, so they share the state of the machine and of the compiler.
  *
  * A subject is a scenario file, a mutant such as raft/switches-in-one-step, or one of the sets `tuning` and `set-aside`.
@@ -43,7 +43,7 @@ const sets: Readonly<Record<string, readonly string[]>> = {
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    strategies: { type: "string", default: "mixture,lanes" },
+    strategies: { type: "string", default: "mixture,random" },
     seconds: { type: "string", default: "5" },
     first: { type: "boolean", default: false },
   },
