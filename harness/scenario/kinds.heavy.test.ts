@@ -1169,7 +1169,7 @@ test("every fault", () => {
     slow-lane
       3:35: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the text "120%".
       3:35: faults[0].extra: the range 2s..1s is reversed; did you mean 1s..2s?
-      3:28: faults[0].by: unknown key; slow-lane has the options share, extra, direction, clients.
+      3:28: faults[0].by: unknown key; slow-lane has the options share, extra, message, direction, clients.
     slow-link
       3:23: faults[0].slow-link: "n1 - n2" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:35: faults[0].extra: expected a duration such as 500ms, or a range such as 1s..3s, found the text "5%".
