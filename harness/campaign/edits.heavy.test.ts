@@ -95,8 +95,9 @@ describe("a correct engine", () => {
     [{ bug: "n2-refuses" }, "", "", 'the operation "edit at n2" was sent'],
     [{}, "", "nodes: 1", "not tested: synchronization"],
   ] as const)("says what was never done (%j, %s, %s)", (traits, settings, keys, words) => {
-    expect(campaign(traits, settings, keys).notes?.join()).toContain(words);
-    expect(campaign({ ...traits, bug: undefined }, settings, "").notes?.join() ?? "").not.toContain(words);
+    const textOf = ({ reason, notes = [] }) => [reason, ...notes].join();
+    expect(textOf(campaign(traits, settings, keys))).toContain(words);
+    expect(textOf(campaign({ ...traits, bug: undefined }, settings, ""))).not.toContain(words);
   });
 
   it("waits at the end until its edits can count as saved", () => {

@@ -8,7 +8,8 @@ const invalid = { verdict: "invalid", violation: { check: "linearizable" } };
 const ofClass = (name) =>
   observationCodes.filter((code) => observationRows[code].class === name).map((code) => ({ code, text: code }));
 const decide = (checked, observations, allow = [], pass = (finding) => finding) =>
-  decideWithObservations(checked, { scenario: { allow }, observations, endUs: 9, known: { pass, has: () => false } }).finding;
+  decideWithObservations(checked, { scenario: { allow }, observations, endUs: 9, known: { pass, crashedNodes: new Set() } })
+    .finding;
 
 describe("the verdict of a run", () => {
   const verdicts = { lacking: "unknown", failure: "invalid" };

@@ -220,6 +220,12 @@ const keys: Readonly<Record<string, Kind>> = {
   disk: [ofApp("disk: ext4"), ofApp("disk: ext3"), ofApp("disk: [ext4]"), lines("disk: ext4")],
   start: [`program: talking\n${work}\nstart: warm\n`, ofApp("start: cold"), ofApp("start: [warm]"), ofApp("start: warm")],
   date: [ofApp("date: 2027-03-01"), ofApp("date: 2027-02-30"), ofApp("date: 2027"), lines("date: 2027-03-01")],
+  allow: [
+    ofApp("allow: [crash, { code: hung-request, at: GET /poll }]"),
+    ofApp("allow: [crahs]"),
+    ofApp("allow: crash"),
+    ofApp('allow: [{ code: crash, matching: "(" }]'),
+  ],
   "known-assertions": [
     ofApp("known-assertions: [it holds]"),
     ofApp("known-assertions: []"),
@@ -545,6 +551,10 @@ test("every key of a file", () => {
       3:7: date: expected a date from 1980 to 2199, such as 2027-03-01 or 2027-03-01T12:00:00Z, found "2027-02-30".
       3:7: date: expected a date such as 2027-03-01, found the number 2027.
       3:1: date: the clock of a protocol has no date; remove the key.
+    allow
+      3:9: allow[0]: there is no observation "crahs"; did you mean "crash"?
+      3:8: allow: expected a list of codes, as in [operation-never-succeeded], found the text "crash".
+      3:34: allow[0].matching: expected a regular expression; put \\ before a special character (Invalid regular expression: /(/: Unterminated group).
     known-assertions
       3:19: known-assertions: expected a list of at least 1 item such as [the cache is warm], found an empty list.
       3:19: known-assertions: expected a list such as [the cache is warm], found the text "it holds".
@@ -564,7 +574,10 @@ test("every key of a file", () => {
     check
       3:8: check: there is no check "linearisable"; did you mean "linearizable"?
       3:8: check: expected a list of at least 1 item, found an empty list.
-      3:9: check[0]: there is no check "liveness"; expected one of linearizable, sessions-last, invariants, election safety.
+      loaded: protocol: all
+      workload: { key-value: { operations: 9, within: 8s } }
+      check: [liveness]
+      
     expect
       3:9: expect: "invalid" does not say which check must fail; write { violation: any }, or name the check, as in { violation: linearizable }.
       3:22: expect.violation: there is no check "linearisable"; did you mean "linearizable"?
@@ -616,7 +629,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, headers, setup, login, write, read, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, headers, setup, login, write, read, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, allow, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
@@ -646,6 +659,10 @@ test("every key of a file", () => {
       3:1: ending: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:9: ending: unknown value "request-first"; did you mean "requests-first"?
       6:9: ending: expected one of quiet-first, requests-first, found the number 1.
+    final-edits-after
+      3:1: final-edits-after: only an explicit scenario has this key; add "format: 12", or remove the key.
+      6:20: final-edits-after: expected a duration such as 500ms or 2s, found the number 3; write 3s or 3ms.
+      6:20: final-edits-after: expected a duration such as 500ms or 2s, found true.
     watch
       3:1: watch: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:8: watch: expected one of short, long, found the text "1m".

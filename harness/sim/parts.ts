@@ -176,10 +176,9 @@ export function createParts(options: ClusterOptions): ClusterParts {
   });
   const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
   const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs?.() ?? 0);
-  const { diskModel, epochMs = defaultEpochMs } = options;
   const contextDependencies = {
-    diskModel,
-    epochMs,
+    diskModel: options.diskModel,
+    epochMs: options.epochMs ?? defaultEpochMs,
     streamTimeoutUs: options.streamTimeoutUs,
     knownFindings: recorder.knownFindings,
     allow: options.allow,

@@ -11,7 +11,7 @@ import type { Failure } from "../campaign.ts";
 import type { Dispatch } from "../dispatch.ts";
 import { TaskRunner } from "../executors/task-runner.ts";
 import { type CampaignOptions, campaignLoop } from "../loop.ts";
-import { otherRunNotes } from "./notes.ts";
+import { differingTraces } from "./notes.ts";
 
 /** Any run with a restart could fail, but only one in five does, and any change to the run can alter the result. */
 const chaotic = {
@@ -143,7 +143,9 @@ test("does not blame the code for a digest from another computer", () => {
   const found = runner.do({ kind: "failure", scenario, run: { ...run!, digest: "0" }, budget: 0 });
   expect(found.violation.check).toBe("lucky");
   const ofServer = { ...found, run: { ...found.run, story: "servers" as const } };
-  expect(otherRunNotes([ofServer, { ...ofServer, foundDigest: run!.digest }])).toEqual([expect.stringContaining("another run")]);
+  expect(differingTraces([ofServer, { ...ofServer, foundDigest: run!.digest }])).toEqual([
+    { code: "trace-differs", text: expect.stringContaining("another run") },
+  ]);
 });
 
 /** A register that forgets its value in a crash. */

@@ -64,7 +64,7 @@ it.each([
   const runOnce: RunOnce = ({ control }) => {
     const failures = control?.restarted === undefined ? { server: "n1", failed: 4, sent: 6 } : inControl;
     const recovery = { ...noRecovery, lateRequests: { restarted: ["n1"], failures } };
-    return { recording: { endUs: 1 } as PlayedRecording, recovery, followsShortTimeout: false };
+    return { recording: { endUs: 1, history: [] } as PlayedRecording, recovery, followsShortTimeout: false };
   };
   const { observations = [] } = confirmStall(runOnce, setup, plan, 1, {});
   expect(observations.map(({ example }) => example)).toEqual(examples);

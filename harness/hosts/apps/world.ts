@@ -73,7 +73,7 @@ export function worldOfApp(hosting?: Hosting): World {
   };
   const run: World["run"] = (setup, plan, seed, options) => {
     const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);
-    if (setup.scenario.services !== undefined) learnFromTrace(recording);
+    learnFromTrace(recording);
     if (hosting === undefined || hosting.secrets.isEmpty) return recording;
     const names = setup.scenario.servers.flatMap(({ id, role }) => [id, role]);
     return masked(recording, hosting.secrets.mask, names);

@@ -112,11 +112,7 @@ export function hostLive(app: LiveApp, folder: string): System {
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
   );
-  const secrets = [
-    ...app.envFiles.map((file) => readEnvFile(file)),
-    ...readProjectEnvFiles(root),
-    ...credentialsInAppFiles([name, ...app.imports]),
-  ];
+  const secrets = secretSourcesOf(app);
   const runMask = new RunMask(
     secrets,
     roles.map((role) => role.name),
@@ -202,4 +198,12 @@ export function hostLive(app: LiveApp, folder: string): System {
       goals.filter((fact) => !roles.some((role) => role.name === fact)).map((fact) => [fact, selectorOf(fact)]),
     ),
   });
+}
+
+function secretSourcesOf({ name, root, envFiles, imports }: LiveApp): NonNullable<World["secrets"]> {
+  return [
+    ...envFiles.map((file) => readEnvFile(file)),
+    ...readProjectEnvFiles(root),
+    ...credentialsInAppFiles([name, ...imports]),
+  ];
 }

@@ -52,9 +52,7 @@ export async function prepareLive(
   consent?: Consent,
 ): Promise<PreparedApp> {
   const [from, root] = [dirname(path), rootOf(path)];
-  const places = { "import.meta.url": pathToFileURL(path).href, "import.meta.dirname": from, __dirname: from };
-  const define = Object.fromEntries(Object.entries(places).map(([key, value]) => [key, JSON.stringify(value)]));
-  const { text, inputs } = await bundle(path, { format: "esm", define });
+  const { text, inputs } = await bundle(path, { format: "esm", define: placesOf(path) });
   const appBundle = named(text);
   const app = JSON.parse(
     definition === undefined ? await readOutline(name, path, appBundle, consent) : outlineText(definition),
@@ -273,4 +271,10 @@ function leavePackages(swapped: Readonly<Record<string, string>>, isModule: bool
       });
     },
   };
+}
+
+/** The definitions that keep the place of the app's file in its bundle. */
+function placesOf(path: string): Record<string, string> {
+  const places = { "import.meta.url": pathToFileURL(path).href, "import.meta.dirname": dirname(path), __dirname: dirname(path) };
+  return Object.fromEntries(Object.entries(places).map(([key, value]) => [key, JSON.stringify(value)]));
 }

@@ -12,7 +12,7 @@ import { markdown } from "./markdown.ts";
 import { summaryReporter } from "./summary.ts";
 import { tap } from "./tap.ts";
 
-const levels = [warning, unplannedExit, notTested, (text: string) => text];
+const levels = [warning, (text: string) => listed("unplanned exit", text), notTested, (text: string) => text];
 const notesOf = (name: string): string[] =>
   levels.flatMap((level, i) => Array.from({ length: 12 }, (_, j) => level(`<b>${name}</b> & *${i}* ${j}.`)));
 

@@ -95,7 +95,6 @@ export function faultKinds(
   );
 
   const allowsOverlaps = supports.includes("overlapping-changes");
-  const rejoins = system.toleratesRejoin === true || supports.includes("rejoin");
   const longOutage = { ...rarely, for: percent(15, 50) };
   const overlappingChanges = optIn(
     "overlapping membership changes",
@@ -196,7 +195,7 @@ export function faultKinds(
       ),
     ),
     ...(cluster.hasDamagedFiles === true ? [{ ...damagedFiles, isForStores: true }] : []),
-    ...(runs === "app" && !hasCompleteServers && !cluster.membership ? [] : [membershipKind(system, cluster, percent, rejoins)]),
+    ...(runs === "app" && !hasCompleteServers && !cluster.membership ? [] : [membershipKind(system, cluster, percent, supports)]),
     ...ofProtocols(byzantineKind(system, cluster, outage)),
     when(
       goRoles.length > 0,
@@ -291,7 +290,7 @@ function membershipKind(
   system: System,
   { servers, membership }: Cluster,
   percent: (min: number, max: number) => string,
-  rejoins: boolean,
+  supports: readonly string[],
 ): FaultKind {
   const { role, spares } = membership || { role: system.roles[0]!.name, spares: [] };
   const initial = servers.filter((server) => server.role === role).length - spares.length;
@@ -313,6 +312,7 @@ function membershipKind(
     { name: "rejoin", "remove-server": "any", min, "rejoin-after": percent(0, 1), every: percent(10, 30) },
     { name: "late-rejoin", "remove-server": "any", min, "rejoin-after": percent(2, 30), ...rarely },
   ];
+  const rejoins = system.toleratesRejoin === true || supports.includes("rejoin");
   if (membership) return { items: rejoins ? [...items, ...returns] : items };
   const needsRole = worldOf(system).runs === "protocol" && !system.roles.some((one) => one.membership);
   return {

@@ -70,6 +70,22 @@ function lookingUp<T>(proc: AppProcess, path: string | undefined, work: () => T)
   return work();
 }
 
+/** The error that a program gets from a call that has failed. It also records a missing file, and an error that a fault has caused. */
+function errorOfCall(
+  proc: AppProcess,
+  error: unknown,
+  call: { syscall: string; path: string | undefined; dest: string | undefined },
+): unknown {
+  const { syscall, path, dest } = call;
+  if (!(error instanceof FileError || error instanceof DiskError)) return error;
+  const code = error instanceof FileError ? error.code : error.kind === "full" ? "ENOSPC" : "EIO";
+  if (code === "ENOENT" && path !== undefined)
+    proc.missed(`/${proc.host.files.split(path).join("/")}`, readingCalls.has(syscall) && !isLoadingPackage(proc));
+  const failed = fileError(code, syscall, path, dest);
+  if (code === "EIO" || code === "ENOSPC") proc.failures?.onFailure({ diskError: `${syscall} failed with ${code}` }, failed);
+  return failed;
+}
+
 export function makeFileCalls(proc: AppProcess) {
   const { host } = proc;
   const { files } = host;
@@ -90,13 +106,7 @@ export function makeFileCalls(proc: AppProcess) {
       if (dest !== undefined) noteChangedFile(proc, dest);
       return result;
     } catch (error) {
-      if (error instanceof FileError && error.code === "ENOENT" && path !== undefined)
-        proc.missed(`/${files.split(path).join("/")}`, readingCalls.has(syscall) && !isLoadingPackage(proc));
-      if (!(error instanceof FileError || error instanceof DiskError)) throw error;
-      const code = error instanceof FileError ? error.code : error.kind === "full" ? "ENOSPC" : "EIO";
-      const failed = fileError(code, syscall, path, dest);
-      if (code === "EIO" || code === "ENOSPC") proc.failures?.onFailure({ diskError: `${syscall} failed with ${code}` }, failed);
-      throw failed;
+      throw errorOfCall(proc, error, { syscall, path, dest });
     }
   };
   const descriptor = (fd: number, syscall: string): Descriptor => {

@@ -78,19 +78,7 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     { isTrial: true },
   );
   // The run of each seed says why an app does not start.
-  if (listed.stop !== undefined)
-    return {
-      known: [],
-      unreached: new Map(),
-      skipped,
-      authentication,
-      broken: [],
-      refused: [],
-      trials,
-      notes,
-      observations,
-      *findLimits() {},
-    };
+  if (listed.stop !== undefined) return nothingDiscovered(trials);
   const own = (listed.attempts.get("list-flows")?.output ?? { flows: [], hasLogin: false }) as {
     readonly flows: readonly string[];
     readonly hasLogin: boolean;
@@ -210,6 +198,11 @@ export function* discoverRequests(runner: AppRunner, reruns: Reruns): Experiment
     observations: [...observations, ...unsentWritesOf(demanded, failures), ...unmatchedNamesOf(settings, operations)],
     findLimits,
   };
+}
+
+function nothingDiscovered(trials: Trials): Discovery {
+  const lists = { known: [], broken: [], refused: [], notes: [], observations: [] };
+  return { ...lists, unreached: new Map(), skipped: new Set(), authentication: new Set(), trials, *findLimits() {} };
 }
 
 const unsent = (place: string, text: string): Observation => ({ code: "unsent-requests", place, text, times: 0 });
