@@ -40,6 +40,8 @@ export interface ShrinkOptions extends KindOptions {
   readonly shrink?: Shrinking;
   /** Overrides the number of continuations that are run on each side of a failure's point of no return. */
   readonly futures?: number | undefined;
+  /** False makes only the runs that a story needs: there is no analysis, and no nearest run that passes. */
+  readonly explains?: boolean | undefined;
   /** False leaves it to the caller to analyse the failures: see findings/analyses.ts. */
   readonly analyses?: boolean | undefined;
   /** How many runs shrinking one violation may take, instead of the usual number. */
@@ -132,11 +134,12 @@ export class Shrinker {
   /** Prepares the failures that are not shrunk yet, and reports early what would otherwise have to wait for their shrinking. */
   *confirm(groups: readonly FailureGroup[], parts: Parts): Steps<Confirmed[]> {
     const { dispatch, prepared, isLocal, limitMs } = this;
-    const { futures, analyses } = this.options;
+    const { futures, explains = true } = this.options;
+    const further = { futures, analyses: explains && this.options.analyses, seeksNearest: explains };
     const open = groups.filter(({ first }) => !this.done.has(first.seed));
     if (open.length > 0) this.steps.announce(parts);
     const untilMs = limitMs === undefined ? undefined : performance.timeOrigin + performance.now() + limitMs;
-    const common = { kind: "failure", scenario: prepared.scenario, futures, analyses, untilMs, isLocal } as const;
+    const common = { kind: "failure", scenario: prepared.scenario, ...further, untilMs, isLocal } as const;
     const all: Confirmed[] = [];
     for (const { first: run, shrunk } of open) {
       const reusesBoot = this.options.shrink === "none" && (run.activity?.workUs ?? 0) >= maxRepeatedMs * 1_000;

@@ -65,6 +65,11 @@ export function strategyName(text: string): StrategyName {
 export const caseOption = (): Option => new Option("--case <name>", "one case of the file");
 export const outOption = (): Option => new Option("--out <folder>", "the reports folder").default("reports");
 export const logLevelOption = (doc: string): Option => new Option("--log-level <level>", doc).choices(logLevels);
+export const explainOption = (): Option =>
+  new Option(
+    "--explain",
+    "make further runs to find what a counterexample needs, when it was decided, and the nearest run that passes; --futures implies it",
+  );
 export const futuresOption = (): Option =>
   new Option(
     "--futures <n>",

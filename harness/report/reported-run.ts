@@ -111,6 +111,13 @@ export function replayOf(reported: ReportedRun, out: string): string {
     : replayCommand(inFolder(out, reported.folder, "counterexample.yaml")) + liveFlag(reported.origin);
 }
 
+/** The command that analyses a shrunk failure. Undefined if that has been done, or if its runs do not repeat. */
+export function explainOf(reported: ReportedRun, out: string): string | undefined {
+  const { failure, why, origin } = reported;
+  const canExplain = (failure?.shrinkRuns ?? 0) > 0 && failure?.fromTest === undefined && origin.live !== true;
+  return canExplain && (why?.necessity ?? why?.noReturn) === undefined ? `${replayOf(reported, out)} --explain` : undefined;
+}
+
 /** The command that repeats the run before it was shrunk. It does not apply to a finding of `seedquake race`. */
 export function asFound({ origin, run, failure }: ReportedRun): string {
   return commandForSeed(origin, failure?.seed ?? run.seed);

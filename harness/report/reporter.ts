@@ -138,6 +138,8 @@ export interface RunFile {
   readonly name: string;
   /** `undefined` when there is nothing to write for this run (a counterexample of a run that was valid). */
   render(reported: ReportedRun, setting: Setting): string | undefined;
+  /** For a file that may be too large for one string: the same text, in pieces that end with a line. */
+  stream?(reported: ReportedRun): Iterable<string>;
 }
 
 /** Returns the words for the operations of a scenario. */

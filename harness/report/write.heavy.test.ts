@@ -90,7 +90,7 @@ describe("writing reports", () => {
     const files = everything(out);
     const command = `npx seedquake run ${setting.out}/${folder}/counterexample.yaml`;
     for (const name of ["summary.md", "junit.xml", `${folder}/story.txt`, `${folder}/timeline.txt`])
-      expect(files[name], name).toContain("212 runs (not minimal: the shrinking budget ran out)");
+      expect(files[name], name).toContain("212 runs (not minimal: shrinking was stopped early)");
     for (const name of ["summary.md", "junit.xml", `${folder}/report.html`]) expect(files[name], name).toContain(command);
     expect(files[`${folder}/story.txt`]).toContain("to continue, pass the counterexample.yaml in this folder to `seedquake run`");
   });

@@ -82,10 +82,10 @@ function syncFolder(path: string): void {
   }
 }
 
-function writeDurably(path: string, text: string): void {
+function writeDurably(path: string, text: string | Iterable<string>): void {
   const handle = openSync(path, "wx");
   try {
-    writeFileSync(handle, maskOutput(text));
+    for (const piece of typeof text === "string" ? [text] : text) writeFileSync(handle, maskOutput(piece));
     fsyncSync(handle);
   } finally {
     closeSync(handle);
@@ -194,13 +194,21 @@ function beginStaging(target: string, staged: StagedEntry[]): StagedEntry {
   return one;
 }
 
+/** Like `partOf`, for a file that is written in pieces. It ends before a piece that cannot be made. */
+function* piecesOf(setting: Setting, part: string, pieces: Iterable<string>): Generator<string> {
+  const iterator = pieces[Symbol.iterator]();
+  const next = (): string | undefined => partOf(setting, part, () => iterator.next().value);
+  for (let piece = next(); piece !== undefined; piece = next()) yield piece;
+}
+
 /** A folder with the files of one run, complete under its temporary name. */
 function stageRun(root: string, run: ReportedRun, setting: Setting, staged: StagedEntry[], files = runFiles): void {
   const { target, temporary } = beginStaging(join(root, run.folder), staged);
   refuseForeign(target);
   mkdirSync(temporary);
   for (const file of files) {
-    const text = partOf(setting, `${run.folder}/${file.name}`, () => file.render(run, setting));
+    const part = `${run.folder}/${file.name}`;
+    const text = file.stream ? piecesOf(setting, part, file.stream(run)) : partOf(setting, part, () => file.render(run, setting));
     if (text !== undefined) writeDurably(join(temporary, file.name), text);
   }
   if (run.scenario.live === true && run.scenario.testCommand === undefined) {

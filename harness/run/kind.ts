@@ -58,8 +58,8 @@ export interface Kind<Prepared> {
   findNondeterminism(prepared: Prepared, found: Run, traced: TracedRun, isLocal: boolean): Run | undefined;
   /** Adds what similar runs show, for the report of a failure that was not shrunk. */
   relatedToFound(prepared: Prepared, run: TracedRun): TracedRun;
-  /** Adds what similar runs show, for the report of a shrunk failure or of a replay. */
-  relatedToShrunk(prepared: Prepared, run: TracedRun): TracedRun;
+  /** Adds what similar runs show, for the report of a shrunk failure or of a replay. `seeksNearest`: also the nearest one that passes. */
+  relatedToShrunk(prepared: Prepared, run: TracedRun, seeksNearest: boolean): TracedRun;
   /** Adds to a shrunk run the figures that only the run as it was found has. */
   carryOver(found: Run, shrunk: TracedRun): TracedRun;
 }

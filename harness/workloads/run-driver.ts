@@ -48,6 +48,8 @@ export interface DriverContext {
   readonly timeoutUs: number;
   /** Whether it may end a failing run once nothing changes any more. That is no verdict, but good enough for a candidate of shrinking. */
   readonly mayEndEarly?: boolean;
+  /** Whether it ends the run when the replicas first agree. A candidate of shrinking has then lost a failure that came before that. */
+  readonly endsAtAgreement?: boolean;
   /** Whether it leaves out the last comparison, after all replicas were reopened. That is no verdict either. */
   readonly skipsReopening?: boolean;
   /** Given if the plan has final edits: the wait before them, and whether they come before the replicas are reopened. */

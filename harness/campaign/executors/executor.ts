@@ -26,6 +26,8 @@ export interface Executor {
   dropBatches?(scenario: Scenario): void;
   /** Ends batches after their current run and shrinking with its best result so far, and waits only briefly for long runs and for handlers that do not return. This lasts until it is closed. */
   cutShort?(): void;
+  /** Ends the idle workers, which frees what their last runs have left in memory. A later task starts another. */
+  endIdleWorkers?(): Promise<void>;
   /** What the searches of this scenario have found so far. */
   suspicions?(scenario: Scenario): readonly Suspicion[];
   /** This scenario's violations that are being shrunk at this moment, in the order in which they were submitted. */

@@ -98,6 +98,8 @@ function purposeOf(task: Task): LongRun["purpose"] {
   return task.kind === "dry-run" ? "plan" : "determinism";
 }
 
+const isShrinking = ({ job, beats }: WorkerSlot): boolean => job?.task.kind === "failure" && beats[beatAt.shrinkRuns]! > 0;
+
 /** A handler that uses no processor is given up after this many times as long. */
 const maxTimeoutFactor = 20;
 
@@ -157,6 +159,12 @@ export class Pool implements Executor {
     this.hurried = true;
     this.hurriedAtMs = Math.min(this.hurriedAtMs, performance.now());
     for (const { beats } of this.slots) Atomics.store(beats, beatAt.hurry, 1);
+  }
+
+  async endIdleWorkers(): Promise<void> {
+    const idle = this.slots.filter(({ job }) => job === undefined);
+    for (const slot of idle) this.slots.splice(this.slots.indexOf(slot), 1);
+    await Promise.all(idle.map(({ worker }) => worker.terminate()));
   }
 
   suspicions(scenario: Scenario): readonly Suspicion[] {
@@ -373,7 +381,8 @@ export class Pool implements Executor {
     const forMs = now.wallMs - seenAt.wallMs;
     // The trace of a failure is wanted after an interrupt too.
     const mayBeDropped = job!.task.kind === "failure" ? job!.task.budget > 0 : job!.task.kind !== "unfinished";
-    if ((this.hurried || slot.unneeded) && mayBeDropped && forMs >= this.options.hurriedMs)
+    const hurriedMs = this.options.hurriedMs * (isShrinking(slot) && beats[beatAt.event] === 0 ? patienceOutside : 1);
+    if ((this.hurried || slot.unneeded) && mayBeDropped && forMs >= hurriedMs)
       return new TaskDroppedError("it hung after it was asked to stop");
     const working = this.slots.filter((one) => one.job !== undefined).length;
     if ((now.bytes - seenAt.bytes) / working > maxBytesOfEvent())
@@ -403,7 +412,8 @@ export class Pool implements Executor {
         this.retire(slot, new TaskDroppedError("it was still planning after it was asked to stop"));
         continue;
       }
-      if (slot.job !== undefined && this.isTooLateFor(slot.job.task)) {
+      // Shrinking stops at its next candidate. The last runs of its smallest plan give the story, so they are awaited.
+      if (slot.job !== undefined && this.isTooLateFor(slot.job.task) && !isShrinking(slot)) {
         this.retire(slot, new TaskDroppedError("it was still running after it was asked to stop"));
         continue;
       }

@@ -42,7 +42,16 @@ import { isLate, parseMutation } from "../../sim/index.ts";
 import { type Add, registry } from "../command.ts";
 import { addIsolationFlag } from "../consent.ts";
 import { type LoadedScenario, loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
-import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
+import {
+  caseOption,
+  count,
+  explainOption,
+  futuresOption,
+  logLevelOption,
+  outOption,
+  strategyOption,
+  withStrategy,
+} from "../options.ts";
 import { findRaceFile } from "../race/race-file.ts";
 import { withReportsFolder } from "../reports-folder.ts";
 import { saveRegression } from "../run/save.ts";
@@ -86,10 +95,7 @@ export const add: Add = (cli, end) => {
     .option("--mutation <id>", "plant a bug, by the id that `seedquake mutate` prints")
     .option("--live", "run the plan on real processes several times, and report how often the violation occurs")
     .addOption(new Option("--runs <n>", `with --live: how many times (default: ${usualTries})`).argParser(count(1)))
-    .option(
-      "--explain",
-      "make further runs to find what a counterexample needs, and the nearest run that passes; --futures implies it",
-    )
+    .addOption(explainOption())
     .addOption(futuresOption())
     .addOption(outOption())
     .addOption(new Option("--timeline", "also print every event, with a column for each node").conflicts("until"))

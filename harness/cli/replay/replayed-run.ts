@@ -1,6 +1,8 @@
 /** Makes the run that `seedquake replay` shows. For a saved failure whose plan no longer fails, that may be a run which the search has found. */
 
+import { setFlagsFromString } from "node:v8";
 import type { Executor } from "../../campaign/executors/executor.ts";
+import type { SeedTask } from "../../campaign/executors/tasks.ts";
 import { failureOfUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
 import type { RecordedDigest } from "../../project/load.ts";
 import { changesSince, showsBug } from "../../run/failure/reproduce.ts";
@@ -28,6 +30,17 @@ interface ReplayOptions {
 /** These violations show only between runs or after one, or keep it from ending. */
 const needsBatch = /^(?:determinism|async|endless|out-of-memory|code-threw)$/;
 
+/** With more records than this, the worker's copy of a trace takes more memory than the worker itself. */
+const manyRecords = 50_000;
+
+async function traceRun(executor: Executor, task: SeedTask<"trace">): Promise<TracedRun> {
+  // A trace stays alive as it grows, and V8 would let such a heap grow to four times its contents before it collects the garbage.
+  setFlagsFromString("--heap-growing-percent=25");
+  const run = await executor.submit(task);
+  if (run.trace.length > manyRecords) await executor.endIdleWorkers?.();
+  return run;
+}
+
 /** The run with its trace. Unless that repeats a recorded failure, it is also made as a campaign makes it, which checks determinism. */
 export async function runAgain(
   executor: Executor,
@@ -41,7 +54,7 @@ export async function runAgain(
   const trace = { kind: "trace", scenario, seed, seeksNearest: explains || policy.kind === "protocol" } as const;
   const once = policy.hasExecutables && !repeatsBatch;
   const check = Object(recorded?.failure).violation?.check;
-  const first = typeof check === "string" && !needsBatch.test(check) ? await unlessHung(executor.submit(trace)) : undefined;
+  const first = typeof check === "string" && !needsBatch.test(check) ? await unlessHung(traceRun(executor, trace)) : undefined;
   if (first !== undefined && first.digest === recorded?.digest && first.violation?.check === check)
     return { bare: first, traced: first };
   const [bare] = (repeats && (await runBatch(executor, { kind: "batch", scenario, firstSeed: seed, count: 1, once }))) || [];
@@ -51,7 +64,7 @@ export async function runAgain(
     const { run, scenario: halted } = await failureOfUnfinished(executor, scenario, bare, catalogue);
     return { bare: run, traced: run, halted };
   }
-  const traced = first ?? (await executor.submit(trace));
+  const traced = first ?? (await traceRun(executor, trace));
   if (once && bare !== undefined && bare.digest !== traced.digest)
     return runAgain(executor, scenario, seed, catalogue, { explains, repeatsBatch: true });
   return { bare: bare ?? traced, traced };

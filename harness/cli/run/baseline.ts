@@ -77,7 +77,7 @@ export class BaselineGate {
     executor: Executor,
     catalogue: Catalogue,
     interrupted: () => boolean,
-    options: Pick<CampaignOptions, "shrink" | "futures" | "twice"> = {},
+    options: Pick<CampaignOptions, "shrink" | "futures" | "explains" | "twice"> = {},
   ): Promise<Campaign> {
     if (this.file === undefined) return ran;
     const runner = runnerOn(executor, catalogue, interrupted);

@@ -10,6 +10,7 @@ import {
   caseOption,
   count,
   duration,
+  explainOption,
   failOnSkipOption,
   futuresOption,
   logLevelOption,
@@ -35,6 +36,7 @@ export interface RunFlags {
   readonly reporter: readonly string[];
   readonly out: string;
   readonly shrink: Shrinking;
+  readonly explain?: boolean;
   readonly futures?: number;
   readonly checkDeterminism?: boolean;
   readonly baseline?: string;
@@ -129,6 +131,7 @@ function addOtherFlags(command: Command): void {
       "--verbose",
       "also print the servers' output in the first run, faults, responses, goals, latencies, and how each expected failure was found",
     )
+    .addOption(explainOption())
     .addOption(futuresOption())
     .addOption(outOption())
     .addOption(shrinkOption().default("first"))

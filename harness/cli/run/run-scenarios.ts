@@ -105,13 +105,13 @@ export class ScenarioRunner {
       interrupted: isStopped,
       futures: flags.futures,
       // With --time, the analyses share the time limit of shrinking.
-      onAnalysing: flags.time === undefined && queue === undefined ? showAnalysing : undefined,
+      onAnalysing: this.runOptions().explains && flags.time === undefined && queue === undefined ? showAnalysing : undefined,
     };
   }
 
-  private runOptions(): Pick<CampaignOptions, "shrink" | "futures" | "twice"> {
-    const { shrink, futures, checkDeterminism } = this.command.flags;
-    return { shrink, futures, twice: checkDeterminism === true };
+  private runOptions(): Pick<CampaignOptions, "shrink" | "futures" | "explains" | "twice"> {
+    const { shrink, futures, explain, checkDeterminism } = this.command.flags;
+    return { shrink, futures, explains: explain === true || futures !== undefined, twice: checkDeterminism === true };
   }
 
   private campaignOptions(scenario: Scenario): ReturnType<SuiteOptions["optionsOf"]> {

@@ -18,7 +18,11 @@ export interface Outline {
 export function outlineOf(run: TracedRun, words: Words, maxSteps: number): Outline {
   const trace = judgedTrace(run);
   const end = trace.findIndex(({ kind }) => kind === "violation");
-  const records = (end < 0 ? trace : trace.slice(0, end + 1)).map((record) => withoutFaultIds(run, record));
+  const all = (end < 0 ? trace : trace.slice(0, end + 1)).filter(({ kind }) => kind !== "send");
+  // Only the last facts can be chosen, and a long run has too many to put them all into words.
+  const facts = all.filter(({ kind }) => kind === "fact");
+  const firstFact = facts.at(-maxSteps)?.n ?? 0;
+  const records = all.filter(({ kind, n }) => kind !== "fact" || n >= firstFact).map((record) => withoutFaultIds(run, record));
   const operations = operationWords(run, words);
   const causes = causesIn(run.trace);
   const returned = new Set(records.flatMap((record) => (record.kind === "return" ? [record.op] : [])));
@@ -31,5 +35,5 @@ export function outlineOf(run: TracedRun, words: Words, maxSteps: number): Outli
   const surplusFaults = new Set(lines.filter((line) => line.rank === rank.fault).slice(0, -Math.ceil(maxSteps / 2)));
   const priority = (line: StoryLine): number => (surplusFaults.has(line) ? rank.operation + 0.5 : line.rank);
   const kept = new Set(lines.toSorted((a, b) => priority(a) - priority(b) || b.n - a.n).slice(0, maxSteps));
-  return { steps: lines.filter((line) => kept.has(line)), left: lines.length - kept.size };
+  return { steps: lines.filter((line) => kept.has(line)), left: lines.length - kept.size + all.length - records.length };
 }

@@ -2,7 +2,7 @@
 
 import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
 import { hasContents } from "../cause/trail/index.ts";
-import { heading, type ReportedRun, replayOf } from "../reported-run.ts";
+import { explainOf, heading, type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type Paint, type RunFile, type Setting, wordsOf } from "../reporter.ts";
 import { inspectionLines } from "../servers/failure/inspection.ts";
 import { lastLinesOf, skippedStartsOf } from "../servers/failure/last-lines.ts";
@@ -81,6 +81,7 @@ export const storyFile: RunFile = {
     }
     // The only line that the steps of a Linux server mark is its write to a socket.
     const excerpts = source === undefined || !hasContents(reported.run) ? [] : excerptsOf(cause, source);
+    const explain = explainOf(reported, out);
     const story = [
       ...wrapped(cause.headline, "", "", fileWidth),
       "",
@@ -89,6 +90,7 @@ export const storyFile: RunFile = {
       "",
       ...excerpts.flatMap((excerpt) => [...excerptLines(excerpt), ""]),
       `To reproduce: ${replayOf(reported, out)}`,
+      ...(explain === undefined ? [] : [`To analyse it: ${explain}`]),
       "",
       ...(reported.failure?.fromTest === undefined ? [] : allStatementLines(reported.run, fileWidth)),
     ];

@@ -12,13 +12,16 @@ import { wordsOf } from "../reporter.ts";
 import { eventWords, legend } from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
 import { operationWords } from "../words/operations.ts";
-import { cut, formatData, ms, visible } from "../words/text.ts";
+import { count, cut, formatData, ms, visible } from "../words/text.ts";
 import { abridgeRows, type TimelineRow } from "./timeline-abridge.ts";
 
 const narrowest = 14;
 const widest = 20;
 /** What a wide terminal shows: columns are as wide as fits, between the two bounds. */
 const screen = 132;
+
+/** Of a longer run, so many records are laid out: `after` of them follow the violation, and the others lead to it. */
+const maxRecords = { all: 30_000, after: 1_000 } as const;
 
 interface Cell {
   readonly text: string;
@@ -105,9 +108,8 @@ function lineRow({ columns, width, timeWidth }: Grid, atUs: number, text: string
 }
 
 /** Records of one moment share a row as long as each has a column of its own. */
-function rowsOf(trace: readonly TraceRecord[], grid: Grid, run: TracedRun, words: Words): TimelineRow[] {
+function rowsOf(trace: readonly TraceRecord[], states: States, grid: Grid, run: TracedRun, words: Words): TimelineRow[] {
   const rows: TimelineRow[] = [];
-  const states = new States();
   const operations = operationWords(run, words);
   let cells = new Map<string, Cell>();
   let atUs = 0;
@@ -140,7 +142,15 @@ export function timeline(run: TracedRun, scenario: Scenario, words: Words): stri
   const head =
     `${"ms".padStart(timeWidth)}  ${columns.map((column) => cut(column, grid.width).padEnd(grid.width)).join(" ")}`.trimEnd();
   const rule = `${"-".repeat(timeWidth)}  ${columns.map(() => "-".repeat(grid.width)).join(" ")}`;
-  return [head, rule, ...abridgeRows(rowsOf(trace, grid, run, words), timeWidth)];
+  const violation = trace.findIndex(({ kind }) => kind === "violation");
+  const end = violation < 0 ? trace.length : Math.min(trace.length, Math.max(maxRecords.all, violation + maxRecords.after));
+  const start = Math.max(0, end - maxRecords.all);
+  const states = new States();
+  for (let i = 0; i < start; i++) states.hear(trace[i]!);
+  const rows = abridgeRows(rowsOf(trace.slice(start, end), states, grid, run, words), timeWidth, run.violation?.atUs);
+  const omitted = (records: number, when: string): string[] =>
+    records === 0 ? [] : [`${"...".padStart(timeWidth)}  ${count(records, `${when} record`)} left out; trace.jsonl has them`];
+  return [head, rule, ...omitted(start, "earlier"), ...rows, ...omitted(trace.length - end, "later")];
 }
 
 const longestValue = 300;

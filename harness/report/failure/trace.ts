@@ -19,9 +19,19 @@ export function traceLine(record: TraceRecord): string {
   return json(ordered);
 }
 
-export function traceLines(run: TracedRun): string {
-  const records = run.story !== "servers" ? run.trace : run.trace.map(shortRecord);
-  return records.map((record) => `${traceLine(record)}\n`).join("");
+const recordsPerPiece = 200;
+
+function* tracePieces({ trace, story }: TracedRun): Generator<string> {
+  for (let start = 0; start < trace.length; start += recordsPerPiece) {
+    const records = trace.slice(start, start + recordsPerPiece);
+    yield records.map((record) => `${traceLine(story === "servers" ? shortRecord(record) : record)}\n`).join("");
+  }
 }
 
-export const traceFile: RunFile = { name: "trace.jsonl", render: ({ run }) => traceLines(run) };
+export const traceLines = (run: TracedRun): string => [...tracePieces(run)].join("");
+
+export const traceFile: RunFile = {
+  name: "trace.jsonl",
+  render: ({ run }) => traceLines(run),
+  stream: ({ run }) => tracePieces(run),
+};

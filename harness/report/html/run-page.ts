@@ -10,7 +10,7 @@ import { causeFor } from "../cause/index.ts";
 import { curve, noReturnSentence } from "../failure/lost.ts";
 import { outlineOf } from "../failure/outline.ts";
 import { partOf } from "../missing.ts";
-import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
+import { asFound, explainOf, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { wordsOf } from "../reporter.ts";
 import { inspectionCommands } from "../servers/failure/inspection.ts";
@@ -163,7 +163,7 @@ function describeObservations(observations: readonly Observation[]): string {
 function describeMinimality(failure: Failure): string {
   if (failure.minimal && failure.violation.check === "alerts") return ": no fault can be left out";
   if (failure.minimal) return ": no operation and no fault can be left out";
-  return endedEarly(failure) ? ": not minimal, because the shrinking budget ran out" : "";
+  return endedEarly(failure) ? ": not minimal, because shrinking was stopped early" : "";
 }
 
 function commands(reported: ReportedRun, setting: Setting): { what: string; command: string }[] {
@@ -177,8 +177,10 @@ function replayCommands(reported: ReportedRun, { out }: Setting): { what: string
   const replay = { what, command: replayOf(reported, out) };
   if (reported.failure === undefined || isFromSearch(reported.failure)) return [replay];
   const smaller = smallerOf(reported, out);
+  const explain = explainOf(reported, out);
   return [
     replay,
+    ...(explain === undefined ? [] : [{ what: "find what it needs, and when it was decided", command: explain }]),
     { what: "the run before shrinking", command: asFound(reported) },
     ...(smaller === undefined ? [] : [{ what: "continue shrinking", command: smaller }]),
   ];

@@ -91,7 +91,7 @@ describe("the console", () => {
 
   it("says when shrinking did not come to its end, or was not tried", () => {
     const with_ = (own: Partial<typeof failure>) => shown({ ...violated, failures: [{ ...failure, ...own }] });
-    expect(with_({ minimal: false })).toContain("212 runs (not minimal: the shrinking budget ran out)\n");
+    expect(with_({ minimal: false })).toContain("212 runs (not minimal: shrinking was stopped early)\n");
     expect(with_({ minimal: false })).toContain(
       "\n    smaller   npx seedquake run reports/mutants-raft-local-reads-408/counterexample.yaml (continues shrinking)\n",
     );

@@ -20,23 +20,24 @@ const maxLines = 5;
 
 /** The requests that operations caused, each once, however often TCP sent it. */
 function requestsOf(run: TracedRun, header: string, monitor: string | undefined): readonly Request[] {
-  const { trace } = run;
   const { operations } = causalityOf(run);
   const seen = new Set<string>();
-  return trace.flatMap((record) => {
-    const op = operations.get(record.n)?.op;
-    if (record.kind !== "send" || record.tcp !== "data" || op === undefined || record.to === monitor) return [];
-    const { bytes, c, n } = record.message as { readonly bytes: string; readonly c: number; readonly n: number };
-    const [, line, head] = /^([A-Z]+ [^\s?]+)\S* HTTP\/1\.[01]((?:\r\n[^\r]+)*)/.exec(bytes) ?? [];
-    if (line === undefined || seen.has(`${c} ${n}`)) return [];
-    seen.add(`${c} ${n}`);
-    const field = head!.split("\r\n").find((one) => one.toLowerCase().startsWith(`${header}:`));
-    const value = field?.slice(header.length + 1).trim();
-    // A header that is set from a missing variable carries no id.
-    const id =
-      header === traceparent ? /^[\da-f]{2}-([\da-f]{32})-/.exec(value ?? "")?.[1] : value?.replace(/^(?:undefined|null)$/, "");
-    return [{ record, op, line, id: id || undefined }];
-  });
+  return run.trace
+    .filter((record) => "tcp" in record)
+    .flatMap((record) => {
+      const op = operations.get(record.n)?.op;
+      if (record.kind !== "send" || record.tcp !== "data" || op === undefined || record.to === monitor) return [];
+      const { bytes, c, n } = record.message as { readonly bytes: string; readonly c: number; readonly n: number };
+      const [, line, head] = /^([A-Z]+ [^\s?]+)\S* HTTP\/1\.[01]((?:\r\n[^\r]+)*)/.exec(bytes) ?? [];
+      if (line === undefined || seen.has(`${c} ${n}`)) return [];
+      seen.add(`${c} ${n}`);
+      const field = head!.split("\r\n").find((one) => one.toLowerCase().startsWith(`${header}:`));
+      const value = field?.slice(header.length + 1).trim();
+      // A header that is set from a missing variable carries no id.
+      const id =
+        header === traceparent ? /^[\da-f]{2}-([\da-f]{32})-/.exec(value ?? "")?.[1] : value?.replace(/^(?:undefined|null)$/, "");
+      return [{ record, op, line, id: id || undefined }];
+    });
 }
 
 /** A request must carry the id of the request that caused it, or else that of the last one which its node sent for the operation. */

@@ -11,8 +11,8 @@ import { exportedSpans } from "./exported.ts";
 
 const kinds = { internal: 1, server: 2, client: 3, producer: 4 } as const;
 const errorStatus = 2;
-/** Of a longer run, only the last operations are kept. */
-const maxOperations = 5_000;
+/** Of a longer run, only the last operations are kept: those that begin among this many records. */
+const maxRecords = 50_000;
 
 interface Span {
   readonly name: string;
@@ -32,10 +32,14 @@ export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
   const startUs = BigInt(exportedStartMs(scenario.observe)) * 1_000n;
   const nanos = (us: number): string => String((startUs + BigInt(Math.round(us))) * 1_000n);
   const traceIdOf = traceIdsOf(run);
-  const kept = new Map(history.slice(-maxOperations).map((operation) => [operation.id, operation]));
+  const caused = trace.filter(({ n }) => operations.get(n) !== undefined);
+  const recent = caused.slice(-maxRecords);
+  const begun = new Set(recent.flatMap((record) => (record.kind === "invoke" ? record.op : [])));
+  const kept = new Map(history.filter(({ id }) => begun.has(id)).map((operation) => [operation.id, operation]));
+  const omitted = recent.length < caused.length ? String(history.length - kept.size) : undefined;
   /** By the number of a send: its first delivery or drop. */
   const arrivals = new Map<number, TraceRecord>();
-  for (const record of trace)
+  for (const record of trace.slice((recent[0]?.n ?? 1) - 1))
     if ((record.kind === "deliver" || record.kind === "drop") && !arrivals.has(record.cause)) arrivals.set(record.cause, record);
 
   const spanOf = (record: TraceRecord): Span | undefined => {
@@ -76,7 +80,7 @@ export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
   const byNode = new Map<string, object[]>();
   /** By the number of a record: its span, or else the nearest one that led to it. */
   const spanIds = new Map<number, string | undefined>();
-  for (const record of trace) {
+  for (const record of recent) {
     if (!kept.has(operations.get(record.n)?.op ?? "")) continue;
     const parentSpanId = spanIds.get(parents.get(record.n) ?? 0);
     const span = spanOf(record);
@@ -99,7 +103,9 @@ export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
   }
   const own = [...byNode].map(([node, spans]) => {
     const role = scenario.servers.find(({ id }) => id === node)?.role ?? "client";
-    const resource = { attributes: attributesOf({ "service.name": role, "service.instance.id": node }) };
+    const resource = {
+      attributes: attributesOf({ "service.name": role, "service.instance.id": node, "seedquake.omitted_operations": omitted }),
+    };
     return { resource, scopeSpans: [{ scope: { name: "seedquake" }, spans }] };
   });
   return { resourceSpans: [...own, ...(observed?.exports ?? []).flatMap(exportedSpans)] };

@@ -3,7 +3,7 @@
 import type { Failure } from "../../campaign/campaign.ts";
 import { count } from "./text.ts";
 
-/** Whether shrinking ran out of budget. */
+/** Whether shrinking ran out of budget or was interrupted. */
 export function endedEarly({ shrinkRuns, minimal, cutShort = !minimal }: Failure): boolean {
   return shrinkRuns > 0 && cutShort;
 }
@@ -37,5 +37,5 @@ export function sizes(failure: Failure): string {
     ...finalRequestsOf(after),
     `in ${count(shrinkRuns, "run")}`,
   ].join(", ");
-  return endedEarly(failure) ? `${all} (not minimal: the shrinking budget ran out)` : all;
+  return endedEarly(failure) ? `${all} (not minimal: shrinking was stopped early)` : all;
 }

@@ -78,6 +78,8 @@ export interface FailureTask extends ServerShrinking {
   readonly futures?: number | undefined;
   /** False leaves out `necessity` and `noReturn`, which the caller then requests separately. */
   readonly analyses?: boolean | undefined;
+  /** False leaves out the nearest run that passes. */
+  readonly seeksNearest?: boolean | undefined;
   /** Shrinking ends at this time, in ms since 1970. */
   readonly untilMs?: number | undefined;
   /** The results of the campaign's search, if that had a time limit. */
@@ -131,7 +133,7 @@ function withShrinking(job: Job, run: Run): FoundFailure {
   // The shrinker limits the events of a candidate, so its run may have ended earlier than the traced one, after the violation.
   const repeats = traced.digest === small.run.digest || traced.digest === runAgain(shrunk, small.run.seed).digest;
   if (!repeats || traced.violation === undefined) return withoutShrinking(job, diagnoseDifference(prepared, run));
-  const explained = explain(watch, () => shrunk.kind.relatedToShrunk(shrunk, traced)) ?? traced;
+  const explained = explain(watch, () => shrunk.kind.relatedToShrunk(shrunk, traced, task.seeksNearest !== false)) ?? traced;
   return {
     seed: run.seed,
     foundDigest: run.digest,
@@ -187,7 +189,7 @@ export function asFound(run: Run, scenario: Scenario, traced: TracedRun): FoundF
 /** A seed's run with everything that its report shows. Related runs, such as the nearest one that passes, take several more runs. */
 export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number, makesRelatedRuns = true): TracedRun {
   const run = withCorrectRun(prepared, catalogue, runTraced(prepared, seed));
-  return makesRelatedRuns ? forReason("explain", () => prepared.kind.relatedToShrunk(prepared, run)) : run;
+  return makesRelatedRuns ? forReason("explain", () => prepared.kind.relatedToShrunk(prepared, run, true)) : run;
 }
 
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two diverge. */

@@ -8,7 +8,7 @@ import type { Prepared } from "../prepared.ts";
 import type { Run, Violation } from "../run.ts";
 import { runOnce } from "../simulate.ts";
 import { withoutClient, withoutServers } from "./shrink/cluster.ts";
-import { type Candidate, differsWithoutReplica, preparedFor, sameKind } from "./shrink/search.ts";
+import { type Candidate, differsInReplicas, preparedFor, sameKind } from "./shrink/search.ts";
 
 /** What becomes of the violation without one part. */
 export interface Need {
@@ -48,7 +48,7 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
         return { ...part, needed: true, without: "final requests take its place" };
       const lacksServer = candidate.scenario.servers.length < whole.scenario.servers.length;
       const isSame =
-        sameKind(run.violation, violation) && !(lacksServer && differsWithoutReplica(prepared, violation, run.violation!));
+        sameKind(run.violation, violation) && !(lacksServer && differsInReplicas(prepared, violation, run.violation!));
       return { ...part, needed: !isSame, without: isSame ? "still fails" : verdict(run) };
     });
 }

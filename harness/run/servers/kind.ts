@@ -33,7 +33,7 @@ import { type RecordRun, withSilences, withSurvey } from "./silences.ts";
 import { checkDeadlock, checkersOf, review } from "./verdict.ts";
 
 const relatedToFound = [withFirstStart, withKeptAddresses, withPatternsWithoutFaults];
-const relatedToShrunk = [withNearest, withSingleVersions, withDiskModel, ...relatedToFound];
+const relatedToShrunk = [withSingleVersions, withDiskModel, ...relatedToFound];
 
 export const servers: Kind<Prepared> = {
   setUp,
@@ -46,7 +46,8 @@ export const servers: Kind<Prepared> = {
   extendTracedRun,
   findNondeterminism,
   relatedToFound: (prepared, run) => relatedToFound.reduce((soFar, add) => add(prepared, soFar), run),
-  relatedToShrunk: (prepared, run) => relatedToShrunk.reduce((soFar, add) => add(prepared, soFar), run),
+  relatedToShrunk: (prepared, run, seeksNearest) =>
+    relatedToShrunk.reduce((soFar, add) => add(prepared, soFar), seeksNearest ? withNearest(prepared, run) : run),
   carryOver: (found, shrunk) => ({
     ...shrunk,
     ...(found.writes && { writesAsFound: found.writes }),
@@ -74,8 +75,13 @@ function setUp(prepared: Prepared, plan: Plan, seed: number, given: WorldOptions
   const table = plan.reactive?.disruptions;
   if (table?.services !== undefined) given.onTableProgress?.({ servicesBySeed: table.runs.map(servicesOf) });
   const purpose = purposeOf(prepared.scenario, given);
+  // Each smaller cluster would need a description of its own, which only the end of a full run uses.
   const isCompared =
-    needsDescription(prepared) && !makesDescription(purpose) && !endsWhenReady(purpose) && given.driver?.isScripted !== true;
+    given.endsAtAgreement !== true &&
+    needsDescription(prepared) &&
+    !makesDescription(purpose) &&
+    !endsWhenReady(purpose) &&
+    given.driver?.isScripted !== true;
   const setup = isCompared ? { ...prepared, healthy: healthyOf(prepared, record) } : prepared;
   // A script chooses the operations itself, so it leaves nothing to the search.
   const search = (given.driver ?? prepared.workload.script) === undefined ? plan.reactive : undefined;

@@ -64,13 +64,15 @@ export class EndPhase {
   /** There is no comparison if the run has ended early. If `isExcused`, a monitor that still waits at the end reports no violation. */
   run(isExcused: boolean): { readonly comparison?: Comparison; readonly settled: Settled } {
     const { cluster, savingUs } = this;
-    const { settleUs } = this.context;
+    const { settleUs, endsAtAgreement = false } = this.context;
     const fromUs = cluster.nowUs;
     // A delayed message can outlast its fault.
     const deadlineUs = savingUs + Math.max(cluster.graceEndsUs + settleUs, cluster.slowLanesEmptyUs + Math.floor(settleUs / 2));
-    let result = this.awaitAgreement(deadlineUs, Math.max(agreementUs, savingUs), { isAfterReopening: false });
+    let result = this.awaitAgreement(deadlineUs, Math.max(endsAtAgreement ? 0 : agreementUs, savingUs), {
+      isAfterReopening: false,
+    });
     const tookUs = (this.agreedSinceUs ?? cluster.nowUs) - fromUs;
-    if (result !== undefined && result.problem === undefined) {
+    if (result !== undefined && result.problem === undefined && !endsAtAgreement) {
       if (!this.recording().hasCustomEdits && cluster.firstEffectsUs.size === 0)
         this.performAll([{ f: "list-custom-edits", replica: this.replicas[0]! }]);
       // Monitors judge the system as the faults have left it.

@@ -27,6 +27,7 @@ function contextOf({ workload, scenario, protocol }: Setup, { plan, cluster }: D
     settleUs,
     timeoutUs: Math.ceil(policy.timeoutMs * 1_000),
     mayEndEarly: options.skipsWatch === true,
+    endsAtAgreement: options.endsAtAgreement === true,
     skipsReopening: options.skipsReopening === true,
     // The events of a protocol cost little, and a scenario that asks for a longer settle time gets all of it.
     limitsBusyReplicas: (protocol.world?.nodeKind ?? "handlers") !== "handlers" && settleUs <= usualSettleUs,

@@ -233,11 +233,14 @@ export abstract class Namespace {
     return named;
   }
 
-  private idsBelow(directory: Entry): string[] {
-    if (this.isUntouched(directory)) return [];
-    return Object.values(this.names(directory)).flatMap((one) =>
-      one.kind === "directory" ? [one.id, ...this.idsBelow(one)] : one.id,
-    );
+  /** Each start of a process that creates a file lists its whole disk, so this fills one list instead of joining many. */
+  private idsBelow(directory: Entry, ids: string[] = []): string[] {
+    if (this.isUntouched(directory)) return ids;
+    for (const one of Object.values(this.names(directory))) {
+      ids.push(one.id);
+      if (one.kind === "directory") this.idsBelow(one, ids);
+    }
+    return ids;
   }
 
   create(path: string, kind: Entry["kind"], mode: number, to?: string): Entry {

@@ -27,14 +27,11 @@ export function removeIrrelevantParts(search: Search): void {
   if (!search.accepts(search.with({ ...early, healAtUs: Math.min(healAtUs, at + 1) }))) search.accepts(search.with(early));
 }
 
-/** How often `endEarlier` halves the time in question. */
-const bisections = 6;
-
 /**
  * Bisects for the earliest time at which the plan can end. Up to that time such a candidate is the same run, so it keeps damage that
  * was done early and noticed late. Any other removal changes the timing of a Linux server, and often loses the failure by chance.
  */
-export function endEarlier(search: Search): void {
+export function endEarlier(search: Search, bisections = 6): void {
   const { operations, faults, healAtUs } = search.best.plan;
   let [passesUs, failsUs] = [Math.min(healAtUs, ...[...operations, ...faults].map(({ atUs }) => atUs)), healAtUs];
   for (let i = 0; i < bisections && !search.over; i++) {

@@ -17,6 +17,7 @@ import {
   removeSingleParts,
 } from "./lists.ts";
 import { removeNoise, replaceNoiseWithFaults, withoutNoise } from "./noise.ts";
+import { aimAtMoments, cutLargeParts, hasSlowReplicas } from "./replicas.ts";
 import { type Candidate, partsOf, requestsOf, type Search, type ShrinkCheckpoint } from "./search.ts";
 import { mergeFaults, resetOptions, simplerFaults, simplerOperations, triggerFaultsEarlier, widenFaults } from "./simpler.ts";
 import {
@@ -54,8 +55,8 @@ const [fewestLast, maxLast] = [8, 64] as const;
 const calmEvents = 10_000;
 const maxCalm = 200;
 
-/** For Linux servers, the runs without progress that end the search for other ways to fail, by the plan's size, and that for simpler times. */
-const patience = { many: 30, long: 12, times: 10 } as const;
+/** Where runs are slow, the runs without progress that end the search for other ways to fail, by the plan's size, and that for simpler times. */
+const patience = { restart: 200, many: 30, long: 12, times: 10 } as const;
 
 /** Shares of the budget: for simplifying the remaining parts, and for the final check that none can be removed. */
 const [plainShare, endShare] = [5 / 24, 1 / 8] as const;
@@ -67,8 +68,10 @@ const [plainShare, endShare] = [5 / 24, 1 / 8] as const;
 export function minimise(search: Search, isPinned = false): void {
   // The final edits could otherwise take the place of the operations that show the failure.
   if (search.best.plan.finalEditsAfterUs !== undefined) search.accepts(search.with({ finalEditsAfterUs: undefined }));
-  if (search.prepared.world.policy.shrinkWorkUs === undefined) reduce(search, isPinned);
-  else search.reserveBudget(endShare, () => reduceServers(search, isPinned));
+  if (search.prepared.world.policy.shrinkWorkUs !== undefined)
+    search.reserveBudget(endShare, () => reduceServers(search, isPinned));
+  else if (hasSlowReplicas(search)) search.reserveBudget(endShare, () => reduceReplicas(search));
+  else reduce(search, isPinned);
   search.allowLongRuns();
   search.allowEvents(2);
   for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
@@ -88,6 +91,27 @@ function reduce(search: Search, isPinned: boolean): void {
     simplifyRun(search);
     reduceFinalRequests(search);
   });
+}
+
+/** For pages and devices. The steps that rely on luck begin with the small plan, whose runs are short, and end when they make no progress. */
+function reduceReplicas(search: Search): void {
+  const whole = search.place;
+  cutLargeParts(search);
+  toLocalMinimum(search);
+  if (isLong(search)) pinTimes(search);
+  if (aimAtMoments(search) || isLong(search)) toLocalMinimum(search);
+  if (search.best.plan.faults.length > 1) {
+    const tries = (candidate: Candidate): boolean => tryWithSeeds(search, candidate, fewNetworkSeeds);
+    search.whileProgressing(patience.long, () => removeSingleParts(search, "faults", tries));
+    search.whileProgressing(patience.long, () => fewerServers(search, tries));
+    toLocalMinimum(search);
+  }
+  if (isLong(search)) search.whileProgressing(patience.many, () => escapeLocalMinimum(search));
+  if (isLong(search))
+    search.whileProgressing(hasMany(search) ? patience.restart : patience.many, () => tryAlternatives(search, whole));
+  pinCrashes(search);
+  search.whileProgressing(patience.times, () => removeIdleTime(search));
+  tidyTimes(search);
 }
 
 /** If final requests make the story long, moves them into the plan and shrinks that again. */

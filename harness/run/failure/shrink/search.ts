@@ -103,10 +103,10 @@ export function sameKind(a: Violation | undefined, b: Violation | undefined): bo
 }
 
 /**
- * Whether a run with fewer servers has gone wrong in another way, although its violation may be of the same kind. The glue may give one replica
- * a job of its own. Without that one, an item is lost everywhere, where the replicas had differed.
+ * Whether replicas have gone wrong in another way, although the violation may be of the same kind: an item that was lost everywhere is now
+ * only missing from one, or the reverse. That often has another cause, such as the removal of a replica that had a job of its own.
  */
-export function differsWithoutReplica({ workload }: Prepared, before: Violation, after: Violation): boolean {
+export function differsInReplicas({ workload }: Prepared, before: Violation, after: Violation): boolean {
   return workload.isLocal === true && after.code !== before.code;
 }
 
@@ -159,6 +159,8 @@ export class Search implements Best {
   cutShort = false;
   /** Whether candidates skip the wait at their end, which may be most of their work. The result must then be run once in full. */
   skipsWatch: boolean;
+  /** Whether candidates end as soon as their replicas agree. That is so if the original run fails before then, until the last check. */
+  endsAtAgreement: boolean;
   /** Whether a candidate must pass if its crashes lose no write. That keeps the search from ending at another bug, beside an idle loss. */
   needsLoss = false;
   /**
@@ -186,6 +188,7 @@ export class Search implements Best {
     this.countsTime = maxWorkUs !== undefined;
     this.watch = watch;
     this.skipsWatch = precedesWatch(failed) || isOutageOfService(prepared, failed) || followsSettle(prepared, failed);
+    this.endsAtAgreement = followsSettle(prepared, failed) && prepared.workload.isLocal === true && prepared.world.repeats;
     const planted = prepared.mutant !== undefined || prepared.mutation !== undefined;
     this.right = planted ? withoutPlantedBug(prepared) : undefined;
   }
@@ -272,11 +275,11 @@ export class Search implements Best {
    */
   private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {
     if (this.needsLoss && this.failsWithoutLoss(candidate)) return true;
+    if (differsInReplicas(this.prepared, this.first.violation!, violation)) return true;
     const isContractViolation = violation.family === "contract";
     if (isContractViolation && contractViolationKey(violation) !== contractViolationKey(this.first.violation!)) return true;
     const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
     if (after.length >= before.length) return false;
-    if (differsWithoutReplica(this.prepared, this.run.violation!, violation)) return true;
     const isAlone = after.some(({ role }) => countIn(after, role) === 1 && countIn(before, role) > 1);
     if (!isContractViolation && violation.family !== "liveness" && !isAlone) return false;
     return this.failsWithoutFaults(candidate) && !this.failsWithoutFaults(this.candidate);
@@ -303,7 +306,8 @@ export class Search implements Best {
   private attempt(candidate: Candidate, max: number): Run {
     const { repeats } = this.prepared.world;
     if (!repeats && this.found === undefined) return this.first;
-    let options: RunOptions = { plan: candidate.plan, budgets: this.budgets(max), reuses: "run", skipsWatch: this.skipsWatch };
+    const { skipsWatch, endsAtAgreement } = this;
+    let options: RunOptions = { plan: candidate.plan, budgets: this.budgets(max), reuses: "run", skipsWatch, endsAtAgreement };
     if (this.countsTime && this.found === undefined)
       options = { ...options, ...bareTrace, onRecording: ({ trace }) => this.keepTrace(candidate, trace) };
     for (let left = repeats ? 1 : tries; ; ) {
@@ -313,6 +317,15 @@ export class Search implements Best {
       this.watch.judged?.(run);
       if (--left === 0 || this.over || sameKind(run.violation, this.first.violation)) return run;
     }
+  }
+
+  /** Runs the original candidate, and returns whether it fails again. */
+  begin(): boolean {
+    if (this.accepts(this.original)) return true;
+    if (!this.endsAtAgreement) return false;
+    this.endsAtAgreement = false;
+    this.tried.clear();
+    return this.accepts(this.original);
   }
 
   hasTried(candidate: Candidate): boolean {
@@ -335,6 +348,7 @@ export class Search implements Best {
   /** Stops aborting long runs early, and allows earlier candidates to be tried again. */
   allowLongRuns(): void {
     this.patient = true;
+    this.endsAtAgreement = false;
     this.tried.clear();
   }
 
@@ -439,8 +453,9 @@ export class Search implements Best {
     if (this.traced?.candidate === this.best) return this.traced.trace;
     this.runs++;
     this.work += (this.countsTime ? this.run.activity?.workUs : this.run.excessWork) ?? 0;
-    const { best, skipsWatch } = this;
-    const { trace } = record(preparedFor(this.prepared, best), best.networkSeed, { ...bareTrace, plan: best.plan, skipsWatch });
+    const { best, skipsWatch, endsAtAgreement } = this;
+    const options = { ...bareTrace, plan: best.plan, skipsWatch, endsAtAgreement };
+    const { trace } = record(preparedFor(this.prepared, best), best.networkSeed, options);
     if (this.countsTime) this.keepTrace(best, trace);
     return trace;
   }

@@ -20,7 +20,7 @@ import { rootSeed, scenarioOfSeed } from "../../seeds.ts";
 import { runOnce, watchingRuns } from "../../simulate.ts";
 import { minimiseAlert } from "./alerts.ts";
 import { minimise } from "./passes.ts";
-import { type Candidate, preparedFor, Search, type ShrinkCheckpoint, sameKind, type Watch } from "./search.ts";
+import { type Candidate, differsInReplicas, preparedFor, Search, type ShrinkCheckpoint, sameKind, type Watch } from "./search.ts";
 import { minimiseStaged, stagedBudget } from "./staged.ts";
 
 export { sameKind } from "./search.ts";
@@ -107,11 +107,12 @@ export function openSearch(
   const original = candidateOf(prepared, seed, first, first.playedPlan ?? prepared.plan(seed));
   const search = new Search(prepared, catalogue, original, first, budget, watch, maxWorkUs);
   if (runsInFull === true) search.skipsWatch = false;
+  if (runsInFull === true || from !== undefined) search.endsAtAgreement = false;
   search.needsLoss = needsLoss === true;
   if (from !== undefined) {
     search.place = from.best;
     search.runs = from.runs;
-  } else if (!watchingRuns({ beat: watch.beat }, () => search.accepts(original)))
+  } else if (!watchingRuns({ beat: watch.beat }, () => search.begin()))
     throw new Error(`seed ${seed} did not fail in the same way when it was run again`);
   return search;
 }
@@ -143,7 +144,7 @@ export function shrink(
     runOnce(preparedFor(prepared, best), best.networkSeed, { reuses: "run", ...(watch.beat && { beat: watch.beat }) });
   const run = search.skipsWatch ? inFull() : search.run;
   // Something else has happened while its servers were watched, and would become the story.
-  if (!sameKind(run.violation, search.run.violation))
+  if (!sameKind(run.violation, search.run.violation) || differsInReplicas(prepared, search.run.violation!, run.violation!))
     return shrink(prepared, catalogue, seed, first, budget, watch, { ...server, from: undefined, runsInFull: true });
   const explicit = asCounterexample(prepared, asExplicit(best.scenario, best.networkSeed, best.plan, catalogue), run.violation);
   return {

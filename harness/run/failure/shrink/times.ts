@@ -58,9 +58,13 @@ export function pinDelayedLines(search: Search): void {
 
 /**
  * Writes into the plan when things happened. An operation waits for the one before it, and a fault for the nth occurrence of its moment. So each
- * earlier part seems needed, only because the later ones would move without it.
+ * earlier part seems needed, only because the later ones would move without it. Linux servers cannot spare runs for each fault, so theirs
+ * are pinned together.
  */
-export function pinTimes(search: Search): void {
+export function pinTimes(
+  search: Search,
+  faults: "singly" | "together" = search.prepared.world.policy.shrinkWorkUs === undefined ? "singly" : "together",
+): void {
   const began = new Map<string, number>();
   for (const record of search.trace()) {
     if (record.kind === "invoke") began.set(record.op, record.atUs);
@@ -74,9 +78,7 @@ export function pinTimes(search: Search): void {
     ({ id, moment }) =>
       moment !== undefined && moment.what !== "step" && (moment.nth > 1 || moment.delayUs !== undefined) && began.has(id),
   );
-  // Linux servers cannot spare runs for each fault.
-  const countsWork = search.prepared.world.policy.shrinkWorkUs !== undefined;
-  const groups = countsWork && waiting.length > 0 ? [waiting] : waiting.map((fault) => [fault]);
+  const groups = faults === "together" && waiting.length > 0 ? [waiting] : waiting.map((fault) => [fault]);
   for (const group of groups) {
     const pinned = (laterUs: number): PlannedFault[] =>
       search.best.plan.faults.map((planned) => {
