@@ -35,7 +35,7 @@ async function storyOf(out: string, ...flags: string[]): Promise<string> {
 it("keeps a lost item lost, and analyses the failure only on request", async () => {
   const story = await storyOf("plain");
   expect(story).toMatch(/^lost: /);
-  expect(story).toContain("10 operations -> 2");
+  expect(story).toContain(" 2 operations, 0 faults");
   expect(story).toMatch(/^To analyse it: .* replay plain\/notes-1\/counterexample\.yaml --explain$/m);
   expect(story).not.toContain("What happens without each part");
   const explained = await storyOf("explained", "--futures", "1");
