@@ -14,11 +14,13 @@ write(
 );
 write(
   "api.cjs",
-  `const fs = require("fs"), { AFTER_RESTART, STANDBY, HOSTNAME } = process.env, startMs = Date.now();
+  `const fs = require("fs"), { AFTER_RESTART, STANDBY, HOSTNAME } = process.env;
   const mode = (HOSTNAME !== "api1" && STANDBY) || (fs.existsSync("/data/started") && AFTER_RESTART);
   fs.writeFileSync("/data/started", "");
+  const recovered = mode === "slow" && new Promise((resolve) => setTimeout(resolve, 90_000));
   const server = require("http").createServer(async ({ url }, to) => {
-    if (mode === "hang" || (mode === "slow" && Date.now() < startMs + 90_000)) return;
+    if (mode === "hang") return;
+    if (mode === "slow") await recovered;
     if (mode === "refuse") return to.writeHead(503).end();
     if (mode === "stale" && url === "/") return to.end("null");
     fetch("http://store:3000" + url).then((from) => from.text()).then((text) => to.end(text), () => to.destroy());
@@ -73,7 +75,7 @@ describe("the final requests", { tags: "gate" }, () => {
     ["followers that refuse", [kill, "env: { STANDBY: refuse }"]],
     ["followers that refuse their last reads", ["check: [converges]", "env: { STANDBY: refuse }"]],
     ["standbys that do not listen", [kill, "env: { STANDBY: closed }"]],
-    ["standbys that never respond", [kill, "env: { STANDBY: hang }", "settle: 3s"]],
+    ["standbys that never respond, if that is allowed", [kill, "env: { STANDBY: hang }", "settle: 3s", "allow: [hung-request]"]],
     ["a server that is gone", ["faults: [{ gone: api2, at: 900ms }]"]],
   ])("accept %s", async (_name, lines) => {
     const { verdict, violation } = await simulate(scenario("connected", "strategy: random", ...lines));

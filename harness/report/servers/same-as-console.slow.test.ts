@@ -69,8 +69,8 @@ it.skipIf(unsupportedPlatform() !== undefined)(
     const { campaigns, skipped } = summaryIn("reports");
     expect(campaigns.flatMap(({ notes }) => notes)).toEqual(expect.arrayContaining(warnings!));
     expect(skipped).toMatchObject([
-      { name: "optional", isError: false },
-      { name: "unbuilt", isError: true },
+      { name: "optional", isError: true, isOptional: true },
+      { name: "unbuilt", isError: true, isOptional: false },
     ]);
     for (const file of ["junit.xml", "summary.json", "summary.md"]) expect(read(`reports/${file}`)).not.toContain("k8f3x9q2w7z5");
     expect(printed).toContain("1 as expected, 1 inconclusive; 2 could not run");
