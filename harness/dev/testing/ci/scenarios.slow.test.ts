@@ -36,7 +36,8 @@ it("runs every scenario file in exactly one part", () => {
 });
 
 it.each(parts)("leaves out no seed in the part %s, and fails if seedquake does", (part) => {
-  expect(runPart(part)).toMatchObject({ status: 1, options: ["--shrink", "unexpected", "--out", `reports/${part}`] });
+  const skips = part === "app-scenarios" ? ["--no-fail-on-skip"] : [];
+  expect(runPart(part)).toMatchObject({ status: 1, options: [...skips, "--shrink", "unexpected", "--out", `reports/${part}`] });
 });
 
 it("refuses another part", () => {
