@@ -345,9 +345,11 @@ test("every fault has its effect shown in one of these tests, except those that 
   // hosts/simulated-databases/postgres/faults.slow.test.ts shows fail-over, dev/testing/fixtures/controls/kernel.yaml sync-error and terminate,
   // hosts/containers/compose/reboot.slow.test.ts reboot, planner/servers/containers.heavy.test.ts recreate, run/versions.heavy.test.ts upgrade and downgrade,
   // the tests of hosts/browser/ close, hide and offline, hosts/apps/devices/devices.heavy.test.ts late-start, run/membership.heavy.test.ts the changes of members, and
+  // hosts/apps/stubs/stubs.heavy.test.ts bad-response,
   // maelstrom/goroutines.slow.test.ts and executables/delays/delays.slow.test.ts delay-thread.
   expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual([
     "add-server",
+    "bad-response",
     "close",
     "delay-thread",
     "downgrade",

@@ -5,6 +5,7 @@ import type { z } from "zod";
 import type { Code } from "../codes.ts";
 import type { Byzantine, NodeId, Tolerance } from "../protocol.ts";
 import type { ActionPlace, CutPlace, FaultTarget } from "../sim/model/fault-target.ts";
+import type { EffectRoutes } from "../sim/servers/stubs.ts";
 import type { MomentWord } from "../sim/trace/moments.ts";
 
 /** What faults and the planner must know about a node that runs containers. */
@@ -57,6 +58,8 @@ export interface Cluster {
   readonly zones?: Readonly<Record<string, readonly NodeId[]>>;
   /** The tabs of each profile of a browser. Absent if unknown. */
   readonly profiles?: Readonly<Record<string, readonly NodeId[]>>;
+  /** The effects of each HTTP stub that has any. Absent if unknown. */
+  readonly stubs?: Readonly<Record<NodeId, EffectRoutes>>;
   /** Names of the protocol's selectors. */
   readonly selectors: readonly string[];
   /** The protocol's transport, if known. Some faults apply to only one transport. */

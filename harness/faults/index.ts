@@ -32,6 +32,7 @@ import { reorder } from "./reorder.ts";
 import { replay } from "./replay.ts";
 import { resubmit } from "./resubmit.ts";
 import { rollingRestart } from "./rolling-restart.ts";
+import { badResponse } from "./servers/bad-response.ts";
 import { delayThread } from "./servers/delay-thread.ts";
 import { failOver } from "./servers/fail-over.ts";
 import { kill } from "./servers/kill.ts";
@@ -52,6 +53,7 @@ import { downgrade, upgrade } from "./upgrade.ts";
 
 export const faults: readonly Fault[] = [
   addServer,
+  badResponse,
   bandwidth,
   bias,
   bitRot,

@@ -37,6 +37,8 @@ export function worldOf({ world = simulated }: System): World {
 export function workloadOf(scenario: Pick<Scenario, "workload" | "old"> & Partial<Scenario>, catalogue: Catalogue): Workload {
   const { name } = scenario.workload;
   const workload = findOrThrow(catalogue.workloads, (one) => one.name === name, `workload ${name}`);
+  const variant = workload.forSettings?.(scenario.workload.settings);
+  if (variant !== undefined) return variant;
   if (scenario.roundTrip !== undefined) return workload.forRoundTrip!(scenario.roundTrip);
   if (scenario.old !== undefined && hasUpgradeVariant(workload)) return workload.forUpgrades!;
   return workload;
@@ -74,8 +76,8 @@ export function clusterOf(
   const protocol = protocolOf(scenario, catalogue);
   const { selectors, orders, client, createClient, bears } = protocol;
   const hasMachines = worldOf(protocol).nodeKind === "machines";
-  const { unharmed, relays = [], testerRoles = [], containers = new Map() } = worldOf(protocol);
-  const testers = scenario.servers.filter((server) => testerRoles.includes(server.role)).map(({ id }) => id);
+  const { unharmed, relays = [], testerRoles = [], containers = new Map(), stubs = {} } = worldOf(protocol);
+  const spared = scenario.servers.flatMap(({ id, role }) => (testerRoles.includes(role) || Object.hasOwn(stubs, id) ? id : []));
   const role = scenario.membership;
   const spares = scenario.servers.filter((server) => server.role === role && server.spare === true).map(({ id }) => id);
   const profiles = profilesOf(worldOf(protocol), scenario.servers);
@@ -86,7 +88,8 @@ export function clusterOf(
     devices: scenario.servers.flatMap(({ id, role }) =>
       protocol.hasLocalRequests && role === protocol.roles[0]!.name ? id : [],
     ),
-    unharmed: testers.length === 0 ? unharmed : [...(unharmed ?? []), ...testers],
+    unharmed: spared.length === 0 ? unharmed : [...(unharmed ?? []), ...spared],
+    stubs,
     ...(scenario.observe && { monitor: scenario.observe.node }),
     ...(zones && { zones }),
     profiles,

@@ -193,10 +193,9 @@ function sampleCount(params: fc.Arbitrary<Params>): readonly Params[] {
   return [...new Map(generated.map((one) => [JSON.stringify(one), one])).values()];
 }
 
-/** The explicit scenario of one plan and one seed: a single run in which nothing is generated. */
-export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalogue: Catalogue): Scenario {
+function explicitFaults(scenario: Scenario, plan: Plan, catalogue: Catalogue): FaultItem[] {
   const cluster = clusterOf(scenario, catalogue);
-  const faults = plan.faults.map(({ id, fault, atUs, moment, forUs, params }): FaultItem => {
+  return plan.faults.map(({ id, fault, atUs, moment, forUs, params }): FaultItem => {
     const lasting = forUs === undefined ? {} : { for: { minUs: forUs, maxUs: forUs } };
     const { explicit, schema } = faultOf(fault, catalogue);
     return {
@@ -211,6 +210,10 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
       line: scenario.line,
     };
   });
+}
+
+/** The explicit scenario of one plan and one seed: a single run in which nothing is generated. */
+export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalogue: Catalogue): Scenario {
   // The result describes one run of one case, so names of cases and minima over many runs do not apply.
   // Zones only name targets, and here every target is written out.
   const {
@@ -237,6 +240,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
   const {
     options = scenario.options,
     profile: _profile,
+    steps: _steps,
     longOutage: _long,
     hasQuietPhase: _quiet,
     reactive,
@@ -253,7 +257,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     ...own,
     ...(start && { start }),
     options,
-    faults,
+    faults: explicitFaults(scenario, plan, catalogue),
     expect: expect.kind === "valid" ? { kind: "valid" } : { ...expect, within: 1 },
     require: { answeredPpm: 0 },
     reach: [],

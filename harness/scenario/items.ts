@@ -161,9 +161,7 @@ export function compileItems(
         `expected a name without a dot, found "${name}"; only explicit scenarios use dots, to number the occurrences of a fault`,
       );
     }
-    const reason = rolesOf(read, cluster)
-      .map((role) => world.refuses(fault.word, role))
-      .find((one) => one !== undefined);
+    const reason = refusalOf(read, world, cluster);
     if (reason !== undefined) report([...path, fault.word], "does-not-go-together", reason, "key");
     else
       for (const problem of fault.check(item, cluster))
@@ -195,6 +193,18 @@ export function compileItems(
       ...(read.isOptional && { isOptional: true }),
     };
   });
+}
+
+/** Why the item cannot be used on this system. Undefined if it can. */
+function refusalOf(read: ReadItem, world: World, cluster: Cluster): string | undefined {
+  const { word, traits } = read.fault;
+  const named = [(read.item as Keys)[word]].flat();
+  const stub = Object.keys(cluster.stubs ?? {}).find((node) => named.includes(node));
+  if (stub !== undefined && traits?.stopsNode !== undefined)
+    return `${stub} is a stub with \`effects\`, which must not forget them, and so never stops; write bad-response or partition`;
+  return rolesOf(read, cluster)
+    .map((role) => world.refuses(word, role))
+    .find((one) => one !== undefined);
 }
 
 /** The roles that an item may strike: all, unless its target names some servers. */

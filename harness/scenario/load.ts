@@ -6,7 +6,7 @@ import { targetNames } from "../faults/target.ts";
 import type { Mutant } from "../protocol.ts";
 import { operators, parseMutation } from "../sim/index.ts";
 import { definedFields } from "../text/fields.ts";
-import { closest } from "../text/suggest.ts";
+import { closest, didYouMean } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { fullName, type Scenario, type ScenarioHead, type ScenarioName } from "../worlds/scenario.ts";
@@ -486,6 +486,7 @@ function refuseUnservedWorkload(
     );
   }
   refuseUnsupportedOperations(protocol, serving, settings, report);
+  refuseUnknownFacts(protocol, workload, report);
   if (workload.runsToEnd === true && (runs !== "app" || world.isLive === true || old !== undefined)) {
     const message = `the workload ${serving} needs an app in the simulation, without "old"`;
     report(["workload", serving], "workload-not-served", message, "key");
@@ -497,6 +498,15 @@ function refuseUnservedWorkload(
   const whyNoScripts = workload.script && world.whyNoScripts?.();
   if (whyNoScripts !== undefined)
     report(["workload", serving], "workload-not-served", `the workload ${serving} ${whyNoScripts}`, "key");
+}
+
+function refuseUnknownFacts({ name, goals = [] }: System, { name: workload, facts = [] }: Workload, report: Report): void {
+  for (const [i, fact] of facts.entries()) {
+    if (goals.includes(fact)) continue;
+    const advice =
+      goals.length > 0 ? didYouMean(fact, goals) : `add it to a stub, as in httpStub({ effects: { ${fact}: "POST /path" } })`;
+    report(["workload", workload, "effects", i], "unknown-name", `${name} has no effect or fact "${fact}"; ${advice}`);
+  }
 }
 
 function takesLocalRequests(system: System): boolean {

@@ -268,6 +268,11 @@ export class Cluster extends FaultableCluster {
     this.parts.handler.onHandler = onHandler;
   }
 
+  /** Calls `onFact` for each fact of any node, from now on. */
+  observeFacts(onFact: (name: string, data: unknown) => void): void {
+    this.parts.monitors.observe("the workload", { onFact });
+  }
+
   /** Records a fact about a node from outside its handlers. Monitors and waiting faults see it like any other. */
   stateFact(id: NodeId, name: string, data: object = {}): void {
     const { recorder, watches } = this.parts;

@@ -31,6 +31,7 @@ import type { ClusterParts } from "./parts.ts";
 import type { DelayCoverage, DelayRule } from "./servers/delays.ts";
 import type { DamageOrder } from "./servers/machine.ts";
 import type { Orchestrator } from "./servers/orchestrator.ts";
+import { StubFaults } from "./servers/stubs.ts";
 
 export class FaultableCluster implements FaultTarget {
   healed = false;
@@ -46,6 +47,7 @@ export class FaultableCluster implements FaultTarget {
   versions: Versions | undefined = undefined;
   orchestrator: Orchestrator | undefined = undefined;
   browsers: Browsers | undefined = undefined;
+  readonly stubs = new StubFaults((id) => this.effect(id));
   /** Whether a server that is up takes requests. A world whose servers take time to start replaces it. */
   takesRequests: (node: NodeId) => boolean = () => true;
   /** By device: the faults of the plan that still keep it from starting. Its world fills this before the plan begins. */

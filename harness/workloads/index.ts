@@ -13,7 +13,7 @@ import { members } from "./members.ts";
 import { propose } from "./propose.ts";
 import { register } from "./register.ts";
 import { requests } from "./requests.ts";
-import { jobs } from "./servers/back-ends/jobs.ts";
+import { jobs } from "./servers/back-ends/jobs/index.ts";
 import { resources } from "./servers/back-ends/resources.ts";
 import { stock } from "./servers/back-ends/stock.ts";
 import { uniqueNames } from "./servers/back-ends/unique-names.ts";

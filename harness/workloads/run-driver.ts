@@ -12,6 +12,7 @@
 
 import type { RecordedOperation, Recording, Settled } from "../check/checkers/recording.ts";
 import type { PlannedOperation } from "../check/checkers/reruns.ts";
+import type { PendingTimer } from "../check/servers/jobs.ts";
 import type { NodeId } from "../protocol.ts";
 
 export interface RunDriver {
@@ -56,6 +57,14 @@ export interface DriverContext {
   readonly finalEdits?: { readonly afterUs: number; readonly precedeReopening: boolean } | undefined;
   /** Whether it ends a run without a verdict, rather than simulate a replica that stays busy long after the last edit. */
   readonly limitsBusyReplicas?: boolean;
+  /** Whether the nodes are real processes, so that every wait takes its time. */
+  readonly isRealTime?: boolean;
+  /** Whether this is the dry run that measures how long jobs take. */
+  readonly measuresWork?: boolean;
+  /** See `RunChoices`. */
+  choices(): { readonly ending: "quiet-first" | "requests-first"; readonly watch?: "short" | "long" | undefined };
+  /** The timers that keep the Node.js programs of the servers alive. */
+  pendingTimers(): readonly PendingTimer[];
   /** The current members of the role that takes the requests. */
   servers(): readonly NodeId[];
   history(): readonly RecordedOperation[];

@@ -90,6 +90,12 @@ export interface Workload<Settings = unknown> {
   /** Returns the workload of the same name that takes its place in the test of a service. That one has `roundTrip`. */
   forRoundTrip?(kind: RoundTripKind): Workload<Settings>;
   readonly roundTrip?: RoundTrip;
+  /** Returns the workload of the same name that takes its place with these settings, if there is one. */
+  forSettings?(settings: Settings): Workload<Settings> | undefined;
+  /** The facts that its setting `effects` names. The system must declare each. */
+  readonly facts?: readonly string[];
+  /** Whether the work goes on after the responses. A dry run of an app then finds its steps, and the faults follow those. */
+  readonly followsWork?: true;
   /** The readers of the settings that name files of data. Only included workloads can have such settings. */
   readonly documents?: Readonly<Record<string, DocumentReader>>;
   /** Returns the credentials that results must not show. `documents` has the contents of those files, by their paths. */

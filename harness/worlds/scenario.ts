@@ -344,7 +344,7 @@ export interface RunChoices {
   readonly ending: "quiet-first" | "requests-first";
   /** For Docker containers. Each health check starts a process, so most runs have them only until they first succeed. */
   readonly healthChecks?: "at-start" | "throughout";
-  /** For Linux servers: how long those that were restarted are watched at the end. See servers/long-watch.ts. */
+  /** For Linux servers: how long those that were restarted are watched at the end (servers/long-watch.ts). For jobs with `effects`: whether late repeats are waited for. */
   readonly watch?: "short" | "long";
 }
 
@@ -352,6 +352,8 @@ export interface RunChoices {
 export interface Plan extends Partial<RunChoices> {
   /** The profile that has planned it. Counterexamples do not keep it. */
   readonly profile?: ProfileName;
+  /** Which of its faults are aimed at the steps of jobs. It changes no run, and counterexamples do not keep it. */
+  readonly steps?: PlannedSteps;
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly PlannedFault[];
   /** Instead of the scenario's. */
@@ -381,6 +383,12 @@ export interface Plan extends Partial<RunChoices> {
   readonly reactive?: ReactivePlan | undefined;
   /** The faults begin when the servers listen, while `ready` has yet to form the cluster. See `Scenario.start`. */
   readonly start?: "forming" | undefined;
+}
+
+/** The table of steps against faults, and the cell of each fault that a plan aims at a step. */
+export interface PlannedSteps {
+  readonly rows: readonly { readonly step: string; readonly columns: readonly string[] }[];
+  readonly aimed: readonly { readonly id: string; readonly step: string; readonly column: string }[];
 }
 
 /** What a run that reacts to its cluster may do. Times are in µs. */

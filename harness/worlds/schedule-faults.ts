@@ -6,6 +6,7 @@ import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { StepPass } from "../sim/servers/disk-steps.ts";
 import type { FaultItem } from "../text/fault-words.ts";
+import { routeOf } from "../text/route.ts";
 import type { Plan } from "./scenario.ts";
 
 /** The faults of a run. */
@@ -45,7 +46,10 @@ export class FaultSchedule {
       // A restart is part of the end of another fault, which must finish first.
       const delayUs = moment.delayUs ?? (moment.what === "restart" ? 0 : undefined);
       const then = delayUs === undefined ? begin : () => cluster.later(delayUs, begin);
-      cluster.watch(id, moment, occurrenceFilter(cluster, id, moment, params), then);
+      const counts = occurrenceFilter(cluster, id, moment, params);
+      const { name: route = "", ...anyName } = moment;
+      if (isRoute(moment)) cluster.watch(id, anyName, (node, name) => hasRoute(name, route) && counts(node, name), then);
+      else cluster.watch(id, moment, counts, then);
     }
   }
 
@@ -134,6 +138,16 @@ export class FaultSchedule {
   }
 }
 
+/** Whether the moment names HTTP requests by a route with stars, as in "POST /orders/*". */
+function isRoute({ what, name = "" }: PlannedMoment): boolean {
+  return (what === "send" || what === "receive") && /^[A-Z]+ \/.*\*/.test(name);
+}
+
+function hasRoute(request: string, route: string): boolean {
+  const [method = "", path = ""] = request.split(" ");
+  return routeOf(method, path) === route;
+}
+
 function affectedCall({ failsCalls, stallsSyncs }: Traits): "sync" | "write" | undefined {
   if (failsCalls === "syncs" || stallsSyncs === true) return "sync";
   return failsCalls === "writes" ? "write" : undefined;
@@ -172,12 +186,14 @@ function occurrenceFilter(
 function nodesOfMoment(
   cluster: Cluster,
   id: string,
-  { place, what, by }: PlannedMoment,
+  { place, what, name = "", by }: PlannedMoment,
   params: Params,
 ): (node: NodeId) => boolean {
   if (by !== undefined) return nodesCalled(cluster, by);
   // A statement runs at the database, whereas the fault may strike the node that sent it.
   if (what === "sql" || what === "command") return () => true;
+  // Likewise, an effect is recorded by its stub.
+  if (what === "fact" && cluster.stubs.effects.has(name)) return () => true;
   const { nodes, select } = params;
   if (place !== "when" && Array.isArray(nodes)) return (node) => nodes.includes(node);
   if (place !== "when" && typeof select === "string") return (node) => selectNodes(cluster, id, select).includes(node);

@@ -10,6 +10,7 @@ import type { Setup, World, WorldOptions } from "./world.ts";
 
 /** The faults of apps, and what a protocol has in their place. */
 const insteadOf: Readonly<Record<string, string>> = {
+  "bad-response": "loss or hold",
   "late-start": "crash, with at: 0s",
   "fail-over": "crash",
   kill: "crash",

@@ -19,8 +19,9 @@ export function markBrokenSetUp(prepared: Prepared, run: Run): Run {
 
 /** The marked dry run in the place of this seed, unless the seed must be run. `isOverdue`: there is no time for another start. */
 export function unrepeatedStart(prepared: Prepared, seed: number, isOverdue: boolean): Run | undefined {
-  const failed = seed === 1 || isOverdue ? prepared.failedStart?.(seed) : undefined;
-  if (failed === undefined) return undefined;
+  const failed = prepared.failedStart?.(seed);
+  // A dry run that is marked already, as one whose jobs take too long, stands for any seed.
+  if (failed === undefined || (seed !== 1 && !isOverdue && failed.brokenSetUp === undefined)) return undefined;
   const run = markBrokenSetUp(prepared, { ...failed, seed });
   // The plans of such a dry run depend on the clock, so they must not be run, whatever the scenario expects.
   if (isOverdue && run.unknownCode === "cannot-host") return { ...run, brokenSetUp: prepared.brokenSetUp!(seed)! };

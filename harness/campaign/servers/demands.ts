@@ -26,7 +26,17 @@ export function serverDemands(prepared: Prepared, totals: CampaignTotals, { base
     ...failoverClaim(scenario, totals),
     ...maintenanceClaim(prepared, metrics),
     ...missedDelays(prepared, metrics),
+    ...stepsWithoutFaults(metrics),
   ];
+}
+
+function stepsWithoutFaults({ stepFaults = [] }: Campaign["metrics"]): Observation[] {
+  return stepFaults
+    .filter(({ runs }) => Object.values(runs).every((count) => count === 0))
+    .map(({ step, runs }) => {
+      const advice = Object.keys(runs).length > 0 ? "more runs may be needed" : "`doesNotTolerate` excludes all that apply to it";
+      return { code: "step-without-fault", place: step, text: `the step "${step}", because no fault has struck it; ${advice}` };
+    });
 }
 
 function untestedRows(scenario: Scenario, search: SearchFigures | undefined): Observation[] {

@@ -12,6 +12,7 @@ import type { RoleLog } from "../../sim/servers/roles.ts";
 import type { StateChange } from "../../sim/servers/server-states.ts";
 import type { Readings } from "../checkers/instruments.ts";
 import type { RecordedOperation } from "../checkers/operations.ts";
+import type { JobWork } from "./jobs.ts";
 
 /** For each server of the clients' role, the number of operations that reached it: those of the plan, and the final reads and requests. */
 export type ServerRequests = Readonly<Record<NodeId, { readonly workload: number; readonly final: number }>>;
@@ -70,6 +71,8 @@ export interface ServerRecording {
   readonly steps?: StepCoverage;
   /** The background jobs that the plan has started. No client performs them, so they are not in the history. */
   readonly jobs?: readonly RecordedOperation[];
+  /** Only under the workload `jobs`. */
+  readonly jobWork?: JobWork;
   /** The maintenance operations and membership changes that clients have performed. They are not in the history either. */
   readonly maintenance?: readonly RecordedOperation[];
   /** Only for simulated apps. */

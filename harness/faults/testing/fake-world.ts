@@ -43,6 +43,7 @@ const ends: Readonly<Record<string, string>> = {
   disarmCrash: "armCrash",
   restart: "crash",
   show: "hide",
+  "respond well": "respond badly",
   "go online": "go offline",
 };
 
@@ -74,6 +75,9 @@ export class FakeWorld implements FaultTarget {
     setHidden: (id, node, isHidden) => this.note(isHidden ? "hide" : "show", id, node),
     setOffline: (id, node, isOffline) => this.note(isOffline ? "go offline" : "go online", id, node),
     close: (node) => void this.calls.push(`close ${node}`),
+  };
+  readonly stubs: FaultTarget["stubs"] = {
+    set: (id, node, rule) => this.note(rule === undefined ? "respond well" : "respond badly", id, node),
   };
   private readonly roles: ReadonlyMap<NodeId, string>;
   private readonly open = new Map<string, number>();

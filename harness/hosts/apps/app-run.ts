@@ -38,6 +38,7 @@ import { SpareMachine } from "./spare-machine.ts";
 import { executableOptions } from "./startup/executables.ts";
 import { isAwaited, Readiness } from "./startup/readiness.ts";
 import { StatusRun } from "./status/status-run.ts";
+import { effectNamesOf } from "./stubs/declared.ts";
 import { AppDeployment } from "./upgrades/app-deployment.ts";
 import { type RunOptions, releaseOf } from "./upgrades/release.ts";
 
@@ -83,6 +84,7 @@ export class AppRun {
     const installed = setup.old && scenario.old!.only !== "new" ? releaseOf(setup.old).platform : undefined;
     this.containers = app.platform?.createRun(view, installed) ?? new ComposeRun(view);
     cluster.orchestrator = this.containers;
+    for (const effect of effectNamesOf(app.hosted)) cluster.stubs.effects.add(effect);
     this.machineOptions = { ...app.machineOptions, ...(app.hasContainers && { addressing: this.containers.addressing }) };
     this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined, app.platform?.relays);
     this.devices = app.hosted.hasDevices && new Devices(app.firstRole, cluster, this.readiness);
@@ -201,7 +203,7 @@ export class AppRun {
 
   private createService(ctx: Context, server: Server): Machine {
     const { app, deployment } = this;
-    return new ServiceMachine(ctx, server, {
+    const options: Omit<NodeMachineOptions, "program"> = {
       ...this.machineOptions,
       onBoot: this.options.onBoot,
       instruments: this.options.instruments,
@@ -209,7 +211,8 @@ export class AppRun {
       onProcess: () => deployment?.endWaits(),
       env: () => ({}),
       image: server.image ?? app.emptyDisk,
-    });
+    };
+    return new ServiceMachine(ctx, server, options, this.options.cluster.stubs);
   }
 
   private createProgram(ctx: Context, env: Options): Machine {

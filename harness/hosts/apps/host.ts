@@ -18,6 +18,7 @@ import type { Hosting } from "./hosting.ts";
 import { nativeCapabilities } from "./native/capabilities.ts";
 import { pageCapabilities, pageSelectors } from "./pages.ts";
 import { Roles } from "./roles/index.ts";
+import { callerOf, effectNamesOf, stubsOf } from "./stubs/declared.ts";
 import { compareReleases } from "./upgrades/release.ts";
 import { worldOfApp } from "./world.ts";
 
@@ -71,6 +72,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     nodeJsRoles: app.hosted.roles.flatMap((role) => ("entry" in role ? role.name : [])),
     stateRoles: app.hosted.roles.flatMap((role) => ("nodeUse" in role ? role.name : [])),
     volatileRoles: app.hosted.volatileRoles,
+    stubs: stubsOf(app.hosted),
     serviceRoles: Object.keys(roles.services),
     secrets: app.maskedSecrets,
     learnedSecrets,
@@ -92,6 +94,7 @@ function describe(hosted: HostedApp, { hasCompleteServers }: World): Parameters<
   // A fact named like a role gets no selector, so that the name still targets the role.
   const recorded = roles.flatMap((role) => ("nodeUse" in role ? role.nodeUse!.facts : []));
   const selectable = [...facts, ...recorded].filter((fact) => !roles.some((role) => role.name === fact));
+  const effects = effectNamesOf(hosted);
   return {
     name,
     description,
@@ -104,13 +107,14 @@ function describe(hosted: HostedApp, { hasCompleteServers }: World): Parameters<
     client: { target: hosted.nativeClient === undefined ? "any" : "sticky", tryMs: timeoutMs, timeoutMs, retry: false },
     workloads: hosted.operates || hosted.hasDevices ? [] : ["api", "commands", "exit-status"],
     invariants: [starts],
-    goals: [...new Set([...facts, ...maintenance])],
+    goals: [...new Set([...facts, ...effects, ...maintenance])],
     maintenance,
     doesNotTolerate,
     selectors: {
       ...(hasCompleteServers && { [likelyLeaderName]: likelyLeaderOfServers }),
       ...pageSelectors(hosted),
       ...Object.fromEntries(selectable.map((fact) => [fact, selectorOf(fact)])),
+      ...Object.fromEntries(effects.map((effect) => [effect, callerOf(effect)])),
     },
   };
 }

@@ -1,6 +1,7 @@
 /** The description of a bundled app, which `prepare.ts` writes and `host.ts` reads. */
 
 import type { PlatformSettings, WrittenConnect } from "../../scenario/servers/platform.ts";
+import type { EffectRoutes } from "../../sim/servers/stubs.ts";
 import type { PlainTarget } from "../clients/attach.ts";
 import type { HostName } from "../common/hosts.ts";
 import type { ListedImage } from "../images/archive.ts";
@@ -108,5 +109,6 @@ export interface HostedService {
   readonly built: unknown;
   /** Whether it has a replica that can take over. */
   readonly hasReplica: boolean;
+  readonly effects?: EffectRoutes | undefined;
   readonly migrations?: BuiltMigrations | undefined;
 }

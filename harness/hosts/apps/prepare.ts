@@ -46,6 +46,7 @@ import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } f
 import { reportPrograms } from "./inputs.ts";
 import { findUnknownField } from "./known-fields.ts";
 import { services } from "./services.ts";
+import { checkEffectNames } from "./stubs/declared.ts";
 import { fingerprintOfSetup } from "./upgrades/fingerprint.ts";
 
 export interface PreparedApp {
@@ -111,7 +112,7 @@ export async function prepareApp(
         files = [],
         notes: more = [],
         hasReplica = false,
-        migrations,
+        ...declared
       } = await service.build(fields.options, {
         app: name,
         role,
@@ -123,7 +124,7 @@ export async function prepareApp(
       });
       for (const file of files) programs.set(file.name, file);
       notes.push(...more);
-      roles.push({ name: role, service: fields.service, built, hasReplica, migrations });
+      roles.push({ name: role, service: fields.service, built, hasReplica, ...declared });
       continue;
     }
     if (isContainer(fields)) continue;
@@ -280,7 +281,9 @@ function setupOf(
   };
 }
 
+/** @throws BundleError */
 function moduleOf({ hosted, system, ...rest }: DescribedApp): PreparedApp {
+  checkEffectNames(hosted);
   const module = `import { hostApp } from "seedquake:app";\nexport const protocol = Object.assign(hostApp(${JSON.stringify(hosted)}, import.meta.url), ${JSON.stringify(system)});\n`;
   return { module, ...rest };
 }

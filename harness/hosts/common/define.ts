@@ -85,7 +85,7 @@ export function redis(options: RedisOptions = {}): ServiceRole {
   return { service: "redis", options };
 }
 
-/** A role that stands in for outside HTTP services. It responds to every request with status 200, and lists them at `:8025/requests`. */
+/** A role that stands in for outside HTTP services. It responds with status 200, records its `effects` as facts, and lists all requests at `:8025/requests`. */
 export function httpStub(options: HttpStubOptions = {}): ServiceRole {
   return { service: "httpStub", options };
 }

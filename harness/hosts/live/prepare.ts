@@ -10,7 +10,7 @@ import type { Consent } from "../../worlds/consent.ts";
 import { maintenanceOf, untoleratedOf } from "../apps/check-fields.ts";
 import { defaultClientMs } from "../apps/hosted-app.ts";
 import type { PreparedApp } from "../apps/prepare.ts";
-import { checkResponses } from "../apps/stubs/http-stub.ts";
+import { checkLiveStub } from "../apps/stubs/http-stub.ts";
 import type { App } from "../common/define.ts";
 import { containersAreNotLive, hasContainers } from "../common/native-roles.ts";
 import { findReplacements } from "../nodejs/add-ons/replace.ts";
@@ -69,7 +69,7 @@ export async function prepareLive(
   for (const [role, fields] of roles) {
     const errorPrefix = `${name}: the role ${role}`;
     checkRole(errorPrefix, fields);
-    if (fields.service === "httpStub") checkResponses(Object(fields.options).responses, name, role);
+    if (fields.service === "httpStub") checkLiveStub(Object(fields.options), name, role);
     if (isStub(fields.service)) entries[role] = { main: helperFile("stub"), files: [] };
     if (fields.service === "postgres") notes.push(...readMigrations(fields.options?.sql ?? [], { app: name, role, from }).notes);
     if (fields.executable !== undefined) continue;

@@ -105,6 +105,11 @@ export class EventLoop {
     return task;
   }
 
+  /** The waiting tasks that keep the process alive. */
+  get referencedTasks(): readonly Task[] {
+    return [...this.referenced];
+  }
+
   /** Whether a task waits that keeps the process alive. */
   get isAlive(): boolean {
     return this.referenced.size > 0;

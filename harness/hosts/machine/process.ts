@@ -35,6 +35,8 @@ export interface Process {
   readonly isDead: boolean;
   /** When it next needs to run, in ms of the host's `elapsed`, and less than 10^9 ms ahead. Undefined if it only waits for events. */
   readonly nextMs: number | undefined;
+  /** The timers that keep it alive, in ms of the host's `elapsed`. Absent if they are not known. */
+  readonly timers?: readonly { readonly scheduledAtMs: number; readonly dueMs: number }[] | undefined;
   /** Set if it stands for several containers. */
   readonly containers?: ContainerGroup;
   /** Set once its program has called `runNode`. */

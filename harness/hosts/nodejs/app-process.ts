@@ -86,6 +86,8 @@ export interface Host {
   print(line: string): void;
   /** States a fact in the program's terms. Stories show it, and selectors and invariants use it. */
   state(what: string, data?: object): void;
+  /** Like `state`, for a fact that the app's file declares. It also counts as a goal. */
+  stateDeclared(name: string, data: object): void;
   /** Like `state`, for a call on a file, such as "syncs log". */
   calledOnFile(what: string): void;
   /** States that an HTTP request, such as "GET /notes", got a response. */

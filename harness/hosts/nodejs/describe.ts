@@ -71,6 +71,7 @@ export function nowhere(): Host {
     log: () => {},
     print: () => {},
     state: () => {},
+    stateDeclared: () => {},
     calledOnFile: () => {},
     answered: () => {},
     statement: () => {},

@@ -129,6 +129,9 @@ export class NodeProcess implements Process, Host {
   get nextMs(): number | undefined {
     return this.app.loop.next;
   }
+  get timers(): Process["timers"] {
+    return this.app.loop.referencedTasks;
+  }
 
   start(): void {
     const { app } = this;
@@ -237,6 +240,10 @@ export class NodeProcess implements Process, Host {
   }
   state(what: string, data?: object): void {
     this.machine.ctx.fact(what, data);
+  }
+  stateDeclared(name: string, data: object): void {
+    this.machine.ctx.fact(name, data);
+    this.machine.ctx.sometimes(name);
   }
   calledOnFile(what: string): void {
     this.machine.ctx.calledOnFile(what);

@@ -2,6 +2,7 @@
 
 import type { Context } from "../../protocol.ts";
 import type { MachineOrder } from "../../sim/servers/machine.ts";
+import type { StubFaults } from "../../sim/servers/stubs.ts";
 import { Machine } from "../machine/machine.ts";
 import { currentProcess } from "../nodejs/app-process.ts";
 import { type NodeMachineOptions, withNode } from "../nodejs/node-process.ts";
@@ -20,14 +21,14 @@ interface State {
 export class ServiceMachine extends Machine {
   private readonly service: State;
 
-  constructor(ctx: Context, server: Server, options: Omit<NodeMachineOptions, "program">) {
+  constructor(ctx: Context, server: Server, options: Omit<NodeMachineOptions, "program">, faults?: StubFaults) {
     const state: State = { isPromoted: false, wasShutDown: false, running: undefined };
     const start = (): void => {
       const proc = currentProcess()!;
       const { isPromoted, wasShutDown } = state;
       [state.isPromoted, state.wasShutDown] = [false, false];
       const randomMs = (): number => transitionMs.min + (proc.host.draw() % (transitionMs.max - transitionMs.min));
-      const running = server.start(proc, isPromoted);
+      const running = server.start(proc, isPromoted, faults);
       state.running = running;
       if (running === undefined) return;
       if (wasShutDown) running.startUp(randomMs());

@@ -1,5 +1,6 @@
 /** The `Service` interface: a server that seedquake provides as a role of an app, such as a database. */
 
+import type { EffectRoutes, StubFaults } from "../../sim/servers/stubs.ts";
 import type { AppRole } from "../common/define.ts";
 import type { Image } from "../machine/disk/image.ts";
 import type { AppProcess } from "../nodejs/app-process.ts";
@@ -22,6 +23,8 @@ export interface Service<Options extends object = object, Built = unknown> {
     readonly notes?: readonly string[];
     /** Whether it has a replica that can take over. */
     readonly hasReplica?: boolean;
+    /** The effects that it records as facts. */
+    readonly effects?: EffectRoutes;
   }>;
   /** Called once in each thread that makes runs. `folder` holds the `files` of the build. */
   load(built: Built, folder: URL): Server | Promise<Server>;
@@ -79,9 +82,9 @@ export interface Server {
   /**
    * Starts the server in a new process, at boot and at each restart. All that it may use of the world is `proc` and `proc.host`: sockets,
    * files, clocks, timers and chance. After a fail-over it `isPromoted`, and must go on from what its replica had received. A server
-   * that returns nothing dies of SIGTERM at once.
+   * that returns nothing dies of SIGTERM at once. Only a stub needs `faults`.
    */
-  start(proc: AppProcess, isPromoted: boolean): RunningServer | undefined;
+  start(proc: AppProcess, isPromoted: boolean, faults?: StubFaults): RunningServer | undefined;
 }
 
 /** The outages that a database goes through in an orderly way. */

@@ -35,6 +35,11 @@ export const demandCodes = {
     means: "No run delayed a thread or a goroutine at a line that `delay-thread` lists.",
     place: "the entry of `lines` or `threads`",
   },
+  "step-without-fault": {
+    class: "untested",
+    means: "Under the workload `jobs` with `tolerated`, no fault that was aimed at a step of the jobs has had an effect.",
+    place: "the step",
+  },
   "faults-suppressed": {
     class: "untested",
     means: "No fault had an effect, because the system has ended or skipped all of them through ANTITHESIS_STOP_FAULTS.",

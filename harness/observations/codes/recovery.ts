@@ -117,6 +117,10 @@ export const recoveryCodes = {
     class: "gap",
     means: "The result depends on the simulation's TCP timeout of 5 s, which is 15 minutes on Linux.",
   },
+  "late-job": {
+    class: "advice",
+    means: "A job was done only after `settle` had passed, as it may be behind a lease or a sleep.",
+  },
   "limited-figure": {
     class: "advice",
     means: "Requests waited for a migration or failed in a rolling restart, which a limit can judge.",

@@ -23,6 +23,7 @@ import {
 import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
 import { inspectionHint, inspectionLines } from "../servers/failure/inspection.ts";
 import { comparisonLines, disruptionLines } from "../servers/reporters/console-disruptions.ts";
+import { stepLines } from "../servers/reporters/console-steps.ts";
 import { correlationLines, scoreLines } from "../telemetry/index.ts";
 import { operationShare } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
@@ -255,7 +256,7 @@ export function campaignLines(
   const lines = [campaignLine(campaign, nameWidth, setting, status)];
   const expected = isExpectedFind(campaign);
   if (expected && short && !verbose) return lines;
-  lines.push(...firstWarningLines(campaign, setting), ...disruptionLines(campaign, setting));
+  lines.push(...firstWarningLines(campaign, setting), ...disruptionLines(campaign, setting), ...stepLines(campaign, setting));
   if (expected) {
     for (const failure of campaign.failures.slice(verbose ? 0 : 1))
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);

@@ -10,6 +10,7 @@ import type { Reporter, Setting } from "../reporter.ts";
 import { type Comparison, compareCases } from "../servers/words/comparison.ts";
 import { comparisonCells, countedIn } from "../servers/words/comparison-cells.ts";
 import { cellsOf, describeServers, disruptionTable, uncheckedWork } from "../servers/words/disruptions.ts";
+import { stepTable, stepTableTitle } from "../servers/words/step-table.ts";
 import { operationsCell } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
 import {
@@ -84,6 +85,13 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
 
 function tableRow(cells: readonly string[]): string {
   return `| ${cells.join(" | ")} |`;
+}
+
+function stepSection({ scenario, metrics: { stepFaults } }: Campaign): string[] {
+  if (stepFaults === undefined) return [];
+  const [heading, ...rows] = stepTable(stepFaults).map((cells) => cells.map(escapeMarkdown));
+  const table = [heading!, heading!.map(() => "---"), ...rows].map(tableRow);
+  return [`### ${escapeMarkdown(fullName(scenario))}`, "", `The ${stepTableTitle}`, "", ...table, ""];
 }
 
 /** The table of standard disruptions, with the commands that replay its runs, and the line on the servers. */
@@ -230,6 +238,7 @@ export function markdown(suite: Suite, setting: Setting): string {
     "",
     ...compareCases(campaigns).flatMap(comparisonSection),
     ...campaigns.flatMap(disruptionSection),
+    ...campaigns.flatMap(stepSection),
     ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
     ...(noteworthy.length === 0 ? [] : [...table(noteworthy, setting), ""]),
     ...warningSection(campaigns),

@@ -276,6 +276,10 @@ const campaign = z.looseObject({
         "For Linux servers and Go programs: how many delay points ran, and at how many of them something was ever delayed",
       )
       .optional(),
+    stepFaults: z
+      .array(z.looseObject({ step: z.string(), runs: record(count) }))
+      .describe("For the workload `jobs` under `tolerated`: by kind of fault, the runs in which one has struck each step")
+      .optional(),
     facts: record(count).describe("For Linux servers: how often each declared fact occurred").optional(),
     extent: z
       .looseObject({ longestOutageUs: us, sizes: record(z.array(count)) })

@@ -12,6 +12,7 @@ import { planApps, planByProfiles } from "../../planner/servers/by-profiles.ts";
 import { planCommands } from "../../planner/servers/commands.ts";
 import { fromStart } from "../../planner/servers/from-start.ts";
 import { addMaintenance } from "../../planner/servers/maintenance.ts";
+import { WorkFollower } from "../../planner/servers/steps/follow-work.ts";
 import { spreadDelays } from "../../planner/servers/untried-lines.ts";
 import type { Observer } from "../../sim/index.ts";
 import type { CommandCatalog } from "../../sim/servers/commands.ts";
@@ -21,25 +22,34 @@ import { postponed } from "../../worlds/servers/postponed.ts";
 import { type DryRuns, Plans } from "../plans.ts";
 import type { Prepared } from "../prepared.ts";
 import type { Run } from "../run.ts";
-import { rootSeed, strategyOf } from "../seeds.ts";
+import { enumerates, rootSeed, strategyOf } from "../seeds.ts";
+import { measuredSeed } from "./healthy.ts";
 import { makeCommandCatalog, makeSingleDryRun, measureStartUp, type SingleDryRun, type StartUp } from "./lead.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import { withSharedBoot } from "./shared-boots.ts";
 import { TakeoverTiming, timesTakeoverInSeed, timingSeed } from "./takeover.ts";
+import { type MeasuredWork, measureWork, workersOf } from "./work.ts";
 
 interface ServerDryRuns extends DryRuns {
   startUp?: StartUp;
   single?: SingleDryRun;
   catalog?: CommandCatalog;
+  work?: MeasuredWork;
 }
 
 export class ServerPlans extends Plans {
   protected declare readonly dryRuns: ServerDryRuns;
   /** The search of Linux servers looks for leaders and failovers among the nodes that clients use. Devices are neither. */
   private readonly hasServers = this.prepared.world.policy.kind === "servers" && this.prepared.system.hasLocalRequests !== true;
-  protected override readonly usualStrategy: UsualStrategy = this.hasServers ? planByProfiles : planApps;
+  protected override readonly usualStrategy: UsualStrategy = this.hasServers ? planByProfiles : this.unlessAimed(planApps);
   /** One dry run of Linux servers measures their start and counts their events. The strategy "random" needs no counts. */
   private readonly hasSingleDryRun = this.hasServers && strategyOf(this.prepared.scenario) !== "random";
+  /** Without `effects`, the jobs of Linux servers have no steps that could be seen. */
+  private readonly followsWork =
+    this.prepared.workload.followsWork === true &&
+    this.prepared.world.repeats &&
+    (this.prepared.world.policy.kind === "app" || this.prepared.workload.facts !== undefined);
+  private knownFollower: WorkFollower | undefined;
   private readonly timing = new TakeoverTiming(this.forDryRuns());
 
   /** A dry run of the start alone says nothing about operations, so the whole one is made now. */
@@ -50,7 +60,7 @@ export class ServerPlans extends Plans {
   }
 
   failedStart(): Run | undefined {
-    return this.dryRuns.startUp?.failedStart;
+    return this.dryRuns.startUp?.failedStart ?? this.dryRuns.work?.refusal;
   }
 
   learn(seed: number, findings: Findings): void {
@@ -86,6 +96,8 @@ export class ServerPlans extends Plans {
 
   protected override generated(seed: number): Plan {
     const plan = super.generated(seed);
+    // Planning runs need not wait for late repeats.
+    if (this.followsWork) return { ...plan, watch: "short" };
     return this.prepared.workload.runsCommands === true ? this.withCommands(plan, seed, {}) : plan;
   }
 
@@ -94,11 +106,37 @@ export class ServerPlans extends Plans {
     let plan = strategy === "exhaustive" ? given : spreadDelays(generators.context, given, strategyRoot(strategy, seed));
     if (strategy === "mixture" && plan.hasQuietPhase !== true)
       plan = aimBreaks(generators.context, plan, new Chance("aimed breaks", seed));
+    if ((plan.reactive ?? plan.start) === undefined) plan = this.follower()?.follow(plan, seed) ?? plan;
     plan = this.applyExclusions(plan);
     plan = this.aimCommands(plan, seed);
     plan = super.complete(plan, seed);
     plan = this.addMaintenance(plan, seed);
     return this.delayUntilReady(plan, seed);
+  }
+
+  /** A seed that is aimed at a step needs no planning runs. */
+  private unlessAimed(strategy: UsualStrategy): UsualStrategy {
+    return (...given) => {
+      const transform = strategy(...given);
+      return (plan, chance, seed) => (this.follower()?.isAimed(seed) === true ? plan : transform(plan, chance, seed));
+    };
+  }
+
+  private follower(): WorkFollower | undefined {
+    if (!this.followsWork || this.knownFollower !== undefined || this.startUp().failedStart !== undefined)
+      return this.knownFollower;
+    const { scenario, workload, world } = this.prepared;
+    this.dryRuns.work ??= measureWork(this.forDryRuns(), this.generated(measuredSeed), this.startUp().leadUs);
+    const volatile = scenario.servers.filter(({ role }) => world.volatileRoles?.includes(role)).map(({ id }) => id);
+    this.knownFollower = new WorkFollower({
+      scenario,
+      work: this.dryRuns.work.work,
+      durable: workersOf(this.prepared).filter((id) => !volatile.includes(id) && !world.unharmed?.includes(id)),
+      traits: this.generators.context.traits,
+      withinUs: workload.withinUs(scenario.workload.settings),
+      mayMoveFaults: !replacesFaults(this.strategy) && !enumerates(scenario),
+    });
+    return this.knownFollower;
   }
 
   private applyExclusions(plan: Plan): Plan {

@@ -5,7 +5,7 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import { valueOfJob, wasResent } from "../../check/servers/requests.ts";
 import type { Observation } from "../../observations/observation.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { atLeastOnce } from "../../workloads/servers/back-ends/jobs.ts";
+import { atLeastOnce } from "../../workloads/servers/back-ends/jobs/index.ts";
 import { describeDoubt, doubtfulWrites } from "../../workloads/servers/back-ends/read-values.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import { limitsRepeats } from "../../worlds/servers/judged-by-limits.ts";
@@ -19,6 +19,7 @@ import { droppedRequests } from "./dropped-requests.ts";
 import { failedDisruptionOf } from "./failed-disruption.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
+import { stepFaultsOf } from "./metrics/step-faults.ts";
 import { lossFinderOf } from "./round-trip.ts";
 import { searchOf, withFailedTakeover } from "./search-figures.ts";
 
@@ -36,6 +37,7 @@ export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Findi
     ...(run.verdict !== "valid" && brokenSetUp && { setUpEvidence: brokenSetUp.slice(1) }),
     ...(precedesMigration(prepared, recording) && { precedesMigration: true }),
     ...(delayCoverage && { delaySites: delaySitesOf(delayCoverage, listedLines(prepared.scenario)) }),
+    ...(plan.steps && { stepFaults: stepFaultsOf(plan.steps, recording.effects) }),
     ...counted,
     operations: { ...run.operations, asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length },
     goals: [...new Set([...run.goals, ...functionGoals(prepared, recording), ...heldAssertions(recording)])].sort(),

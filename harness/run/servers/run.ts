@@ -12,6 +12,7 @@ import type { Findings } from "../../worlds/scenario.ts";
 import type { UsualLogs } from "./metrics/activity.ts";
 import type { DelaySitesData } from "./metrics/delay-sites.ts";
 import type { SearchFigures } from "./metrics/search.ts";
+import type { StepRow } from "./metrics/step-faults.ts";
 
 export interface ServerRun {
   /** For Linux servers, and for apps with replicas under `tolerated`: its profile, and how far its faults went. */
@@ -30,6 +31,8 @@ export interface ServerRun {
   readonly cutsFirstStart?: true;
   /** Only for programs that speak Maelstrom's protocol. */
   readonly traffic?: Traffic;
+  /** Only for jobs under `tolerated`. */
+  readonly stepFaults?: readonly StepRow[];
   /** Only for Go programs. */
   readonly delaySites?: DelaySitesData;
   /** For a run of the standard disruptions that has failed: when each was played. */

@@ -3,7 +3,7 @@
 import { sessionsLast } from "../../check/servers/sessions.ts";
 import type { NodeId } from "../../protocol.ts";
 import { requests } from "../../workloads/requests.ts";
-import { atLeastOnce, jobs } from "../../workloads/servers/back-ends/jobs.ts";
+import { atLeastOnce, jobs } from "../../workloads/servers/back-ends/jobs/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";

@@ -228,6 +228,9 @@ export function faultKinds(
     ),
     when(system.hasLocalRequests === true, ...deviceItems(firstRole, percent)),
     { items: pageItems(cluster, percent) },
+    {
+      items: Object.keys(cluster.stubs ?? {}).map((stub) => ({ name: `bad-response-${stub}`, "bad-response": stub, ...outage })),
+    },
     // The note about what is not tested mentions it only to Linux servers whose members change.
     ...(cluster.membership && (hasCompleteServers || allowsOverlaps) ? [overlappingChanges] : []),
   ];

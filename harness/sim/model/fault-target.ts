@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { DelayRule } from "../servers/delays.ts";
 import type { Orchestrator } from "../servers/orchestrator.ts";
+import type { StubFaults } from "../servers/stubs.ts";
 import type { MembershipTarget } from "./membership.ts";
 import type { Browsers } from "./pages.ts";
 import type { Rollout, Version } from "./rollout.ts";
@@ -183,6 +184,8 @@ export interface FaultTarget {
   readonly orchestrator?: Orchestrator | undefined;
   /** Only in a run of an app with pages. */
   readonly browsers?: Browsers | undefined;
+  /** Only the HTTP stubs of an app follow it. */
+  readonly stubs?: Pick<StubFaults, "set"> | undefined;
   /** Only in a scenario whose members change. */
   readonly operator?: MembershipTarget | undefined;
   /** Only in a scenario with `old`. */

@@ -1,10 +1,11 @@
 /** What a driver may see and do in its run. See `RunDriver`. */
 
 import type { Instruments } from "../../check/checkers/instruments.ts";
+import type { PendingTimer } from "../../check/servers/jobs.ts";
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
-import type { Plan } from "../scenario.ts";
+import type { Plan, RunChoices } from "../scenario.ts";
 import type { FaultSchedule } from "../schedule-faults.ts";
 import type { StageView } from "../servers/cluster-stage.ts";
 import type { Interleaver } from "../servers/schedule.ts";
@@ -13,12 +14,14 @@ import type { Rollouts } from "../upgrades/rollouts.ts";
 /** What a world knows of its servers beyond the cluster. */
 export interface ServerView extends StageView {
   readonly instruments?: (Instruments & Interleaver) | undefined;
+  readonly pendingTimers?: () => readonly PendingTimer[];
 }
 
 export interface DrivenRun {
   readonly cluster: Cluster;
   /** With the times at which it really runs. Those are known only when the fault phase begins. */
   readonly plan: Plan;
+  readonly choices: RunChoices;
   readonly faults: FaultSchedule;
   /** Undefined unless the scenario has `old`. */
   readonly rollouts: Rollouts | undefined;

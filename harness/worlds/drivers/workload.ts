@@ -16,7 +16,8 @@ export function workloadDriver(setup: Setup, run: DrivenRun, options: WorldOptio
   return workload.driver?.(settings, run.cluster, contextOf(setup, run, options));
 }
 
-function contextOf({ workload, scenario, protocol }: Setup, { plan, cluster }: DrivenRun, options: WorldOptions): DriverContext {
+function contextOf({ workload, scenario, protocol }: Setup, run: DrivenRun, options: WorldOptions): DriverContext {
+  const { plan, cluster } = run;
   const { clients, settleUs, policy, membership } = scenario;
   const usualSettleUs = withSettleOf({ ...scenario, settleUs: workload.settleUs ?? 0 }, plan).settleUs;
   const { finalEditsAfterUs: afterUs, ending } = plan;
@@ -31,6 +32,10 @@ function contextOf({ workload, scenario, protocol }: Setup, { plan, cluster }: D
     skipsReopening: options.skipsReopening === true,
     // The events of a protocol cost little, and a scenario that asks for a longer settle time gets all of it.
     limitsBusyReplicas: (protocol.world?.nodeKind ?? "handlers") !== "handlers" && settleUs <= usualSettleUs,
+    isRealTime: protocol.world?.policy.usesRealTime === true,
+    measuresWork: options.measuresWork === true,
+    choices: () => ({ ending: run.choices.ending, watch: plan.watch }),
+    pendingTimers: () => run.view().pendingTimers?.() ?? [],
     servers() {
       const initial = askedServers(scenario);
       return (cluster.role(initial[0]!) === membership ? cluster.operator?.members : undefined) ?? initial;

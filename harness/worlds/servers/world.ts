@@ -8,6 +8,7 @@ import type { CodeMap } from "../../sim/servers/activity.ts";
 import type { CommandCatalog } from "../../sim/servers/commands.ts";
 import type { Healthy } from "../../sim/servers/health.ts";
 import type { Routing } from "../../sim/servers/roles.ts";
+import type { EffectRoutes } from "../../sim/servers/stubs.ts";
 import type { Variables } from "../../text/secrets.ts";
 import type { MaintenanceKind } from "../../workloads/servers/maintenance.ts";
 import type { RoundTripKind } from "../../workloads/workload.ts";
@@ -45,6 +46,8 @@ export interface ServerWorld {
   readonly stateRoles?: readonly string[];
   /** The roles that keep their data in memory, so that `tolerated` does not restart them. */
   readonly volatileRoles?: readonly string[] | undefined;
+  /** The effects of each HTTP stub that has any, by its node. Those nodes are unharmed too. */
+  readonly stubs?: Readonly<Record<string, EffectRoutes>>;
   /** The roles whose servers seedquake provides, such as databases. */
   readonly serviceRoles?: readonly string[];
   /** Its nodes are Linux servers, such as etcd. This decides which faults and checks a scenario may name. */
@@ -146,6 +149,8 @@ export interface ServerOptions {
   readonly onTableProgress?: ((progress: TableProgress) => void) | undefined;
   /** Whether the instruments record what the project's own code does. */
   readonly measuresCode?: boolean;
+  /** See `DriverContext`. */
+  readonly measuresWork?: boolean;
   /** Changes what crashes leave of unsynced writes, and no other random choice. Default: 0. */
   readonly diskSalt?: number;
 }

@@ -70,6 +70,7 @@ it("leaves out only the faults that are meant to break a guarantee, or that do n
   const destroyData = ["bit-rot", "lost-sync", "old-disk", "gone", "corrupt", "equivocate", "replay"];
   const needMore = ["add-server", "remove-others", "remove-server", "replace-server", "operate", "upgrade", "downgrade"];
   const ofOthers = [
+    "bad-response",
     "close",
     "delay-thread",
     "delay-thread",

@@ -1,4 +1,4 @@
-/** Decides whether an app has devices, and checks the fields that only such an app may have, or may not. */
+/** Decides whether an app has devices, and which of its roles keep their data only in memory. */
 
 import type { App, AppRole } from "../../common/define.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
@@ -23,9 +23,5 @@ export function devicesOf(name: string, app: App, roles: HostedApp["roles"]): Pi
       `${name}: expected true or false as \`persistent\` of the role ${role}, found ${JSON.stringify(persistent)}; write persistent: false`,
     );
   });
-  if (!hasDevices && volatileRoles.length > 0)
-    throw new BundleError(
-      `${name}: the role ${volatileRoles[0]} has \`persistent\`, which is only for an app whose first role gets the operations through runNode; remove it, and list the restarts that you want under \`faults\``,
-    );
   return { ...(hasDevices && { hasDevices }), ...(volatileRoles.length > 0 && { volatileRoles }) };
 }

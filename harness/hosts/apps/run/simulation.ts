@@ -1,5 +1,6 @@
 /** Configures the simulator for a hosted app. */
 
+import type { PendingTimer } from "../../../check/servers/jobs.ts";
 import { defaultBudgets } from "../../../sim/model/budgets.ts";
 import type { ServerView } from "../../../worlds/drivers/driven-run.ts";
 import { Simulation, type SimulationParts } from "../../../worlds/simulation.ts";
@@ -43,5 +44,18 @@ function viewOf(parts: RunParts): ServerView {
     listens: (node) => listens(parts, node),
     timeoutsEndUs: () => recovery.timeoutsEndUs(),
     roles: status?.roles,
+    pendingTimers: () => pendingTimersOf(parts),
   };
+}
+
+function pendingTimersOf({ app, cluster }: RunParts): PendingTimer[] {
+  return [...(app?.readiness.machines ?? [])].flatMap(([node, { process }]) => {
+    const startedUs = cluster.nowUs - cluster.elapsedUsOf(node);
+    const inRun = (ms: number): number => startedUs + Math.round(ms * 1_000);
+    return (process?.timers ?? []).map(({ scheduledAtMs, dueMs }) => ({
+      node,
+      setAtUs: inRun(scheduledAtMs),
+      dueUs: inRun(dueMs),
+    }));
+  });
 }

@@ -1,36 +1,58 @@
-/** The server of `httpStub()`, in the simulation and in live runs. It responds to every request with status 200, and records it. */
+/** The server of `httpStub()`, in the simulation and in live runs. It records every request, and responds with status 200 unless that is an effect. */
 
+import type { IncomingMessage } from "node:http";
+import { findRoute } from "../../../sim/servers/stubs.ts";
 import type { HttpStubOptions } from "../../common/define.ts";
 import { builtinOf, serveRecord } from "../../common/stub-record.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
+import type { Responder } from "./effects.ts";
 
 export type Responses = NonNullable<HttpStubOptions["responses"]>;
 
-/** `onDefault` is called before each default response, with what to add to `responses` and the IP address of the caller. */
-export function serveHttpStub(
-  proc: Pick<AppProcess, "globals">,
-  id: string,
-  responses: Responses,
-  onDefault: (sentence: string, address: string) => void,
-): void {
+export interface StubRequest {
+  /** Its method and path: "POST /charges". */
+  readonly name: string;
+  readonly message: IncomingMessage;
+  readonly body: string;
+  /** The IP address of the caller. */
+  readonly address: string;
+  /** The body under `responses`, if there is one. */
+  readonly response: unknown;
+}
+
+export interface StubHooks {
+  /** Called before each default response, with what to add to `responses` and the IP address of the caller. */
+  onDefault(sentence: string, address: string): void;
+  /** Returns false if the request is no effect. Otherwise it responds. */
+  handleEffect?(request: StubRequest, responder: Responder): boolean;
+}
+
+export function serveHttpStub(proc: Pick<AppProcess, "globals">, id: string, responses: Responses, hooks: StubHooks): void {
   const requests: { readonly method: string; readonly url: string; readonly body: string }[] = [];
-  const longestFirst = Object.keys(responses).sort((a, b) => b.length - a.length);
   builtinOf(proc, "http")
-    .createServer((request, response) => {
-      const { method = "GET", url = "/", headers, socket } = request;
+    .createServer((message, response) => {
+      const { method = "GET", url = "/", headers, socket } = message;
+      const address = String(socket.remoteAddress).replace("::ffff:", "");
+      const responder: Responder = {
+        send: (status, body, more) =>
+          void response.writeHead(status, { "content-type": "application/json", ...more }).end(JSON.stringify(body)),
+        hangUp: () => void socket.destroy(),
+      };
       const parts: Buffer[] = [];
-      request.on("data", (part: Buffer) => parts.push(part));
-      request.on("end", () => {
-        requests.push({ method, url: `${headers.host}${url}`, body: Buffer.concat(parts).toString() });
+      message.on("data", (part: Buffer) => parts.push(part));
+      message.on("end", () => {
+        const body = Buffer.concat(parts).toString();
+        requests.push({ method, url: `${headers.host}${url}`, body });
         const name = `${method} ${url.replace(/\?.*/, "")}`;
-        const key = longestFirst.find((one) => name === one || name.startsWith(`${one.replace(/\/$/, "")}/`));
+        const key = findRoute(Object.keys(responses), name);
+        const listed = key === undefined ? undefined : responses[key];
+        if (hooks.handleEffect?.({ name, message, body, address, response: listed }, responder) === true) return;
         if (key === undefined)
-          onDefault(
+          hooks.onDefault(
             `the stub ${id} answered ${name} at ${headers.host} with {}; if the app needs more, add responses: { ${JSON.stringify(name)}: { ... } } to that role`,
-            String(socket.remoteAddress).replace("::ffff:", ""),
+            address,
           );
-        response.writeHead(200, { "content-type": "application/json" });
-        response.end(JSON.stringify(key === undefined ? {} : responses[key]));
+        responder.send(200, key === undefined ? {} : listed);
       });
     })
     .listen(80);

@@ -1,30 +1,92 @@
-/**
- * `httpStub()` as a service: it stands in for outside HTTP services, responds to every request with status 200, and records it.
- */
+/** `httpStub()` as a service: it stands in for outside HTTP services, records every request, and states its effects as facts. */
 
+import { type EffectRoutes, effectOf, type StubFaults } from "../../../sim/servers/stubs.ts";
 import type { HttpStubOptions } from "../../common/define.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { noteInvented } from "../../nodejs/diagnostics/invented.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
-import type { Service } from "../../simulated-databases/service.ts";
-import { type Responses, serveHttpStub } from "./http-stub-server.ts";
+import type { Service, Site } from "../../simulated-databases/service.ts";
+import { Effects, fieldsOf } from "./effects.ts";
+import { type Responses, type StubHooks, serveHttpStub } from "./http-stub-server.ts";
 
-export const httpStubService: Service<HttpStubOptions, Responses> = {
-  build: async ({ responses }, { app, role }) => ({ built: checkResponses(responses, app, role) }),
-  load: (responses) => ({ start: (proc) => void startHttpStub(proc, responses) }),
+interface BuiltStub {
+  readonly responses: Responses;
+  readonly effects: EffectRoutes;
+  /** In lower case. */
+  readonly keyHeader: string;
+}
+
+const routeForm = /^[A-Z]+ \/\S*$/;
+
+const isObject = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
+
+export const httpStubService: Service<HttpStubOptions, BuiltStub> = {
+  async build(options, site) {
+    const effects = checkEffects(options, site);
+    const responses = checkResponses(options.responses, site.app, site.role);
+    return { built: { responses, effects, keyHeader: keyHeaderOf(options, site) }, effects };
+  },
+  load: (built) => ({ start: (proc, _isPromoted, faults) => void startHttpStub(proc, built, faults) }),
 };
 
+/** Checks the options of a stub that is a real process. @throws BundleError */
+export function checkLiveStub({ responses, effects }: HttpStubOptions, app: string, role: string): void {
+  checkResponses(responses, app, role);
+  if (effects !== undefined)
+    throw new BundleError(
+      `${app}: the role ${role} has \`effects\`, which only the simulation records; remove them, or run without --live`,
+    );
+}
+
 /** @throws BundleError */
-export function checkResponses(given: Responses | undefined, app: string, role: string): Responses {
+function checkResponses(given: Responses | undefined, app: string, role: string): Responses {
   const responses = given === undefined ? {} : given;
-  const isObject = typeof responses === "object" && responses !== null && !Array.isArray(responses);
-  const wrong = isObject ? Object.keys(responses).find((key) => !/^[A-Z]+ \/\S*$/.test(key)) : responses;
+  const wrong = isObject(responses) ? Object.keys(responses).find((key) => !routeForm.test(key)) : responses;
   if (wrong === undefined) return responses;
   throw new BundleError(
     `${app}: expected a method and a path as each key of \`responses\` of the role ${role}, found ${JSON.stringify(wrong)}; write it as in { "POST /v1/charges": { id: "ch_1" } }`,
   );
 }
 
-function startHttpStub(proc: AppProcess, responses: Responses): void {
-  serveHttpStub(proc, proc.host.id, responses, (sentence, address) => noteInvented({ address, atMs: proc.host.now(), sentence }));
+/** @throws BundleError */
+function checkEffects({ effects = {} }: HttpStubOptions, { app, role }: Site): EffectRoutes {
+  const routes = isObject(effects) ? Object.values(effects) : [];
+  const isWrong = ([name, route]: [string, string], i: number): boolean =>
+    !/^[A-Za-z][\w-]*$/.test(name) || typeof route !== "string" || !routeForm.test(route) || routes.indexOf(route) < i;
+  const wrong = isObject(effects) ? Object.entries(effects).filter(isWrong) : undefined;
+  if (wrong?.length === 0) return effects;
+  throw new BundleError(
+    `${app}: expected one-word names, each with a method and a path of its own, as \`effects\` of the role ${role}, found ${JSON.stringify(wrong === undefined ? effects : Object.fromEntries(wrong))}; write it as in { charged: "POST /charges" }`,
+  );
+}
+
+/** @throws BundleError */
+function keyHeaderOf({ idempotencyHeader: name = "Idempotency-Key" }: HttpStubOptions, { app, role }: Site): string {
+  if (typeof name === "string" && /^[\w-]+$/.test(name)) return name.toLowerCase();
+  throw new BundleError(
+    `${app}: expected the name of a header as \`idempotencyHeader\` of the role ${role}, found ${JSON.stringify(name)}; write it as in "PayPal-Request-Id"`,
+  );
+}
+
+function startHttpStub(proc: AppProcess, { responses, effects: routes, keyHeader }: BuiltStub, faults?: StubFaults): void {
+  const { host } = proc;
+  const effects = new Effects({
+    recordFact: (name, data) => host.stateDeclared(name, data),
+    takeFault: (effect) => faults?.take(host.id, effect),
+    after: (ms, run) => void proc.after(ms, run),
+  });
+  const handleEffect: StubHooks["handleEffect"] = (
+    { name, message: { method, url, headers }, body, address, response },
+    responder,
+  ) => {
+    const effect = effectOf(routes, name);
+    if (effect === undefined) return false;
+    const [caller, key] = [host.resolve(address), headers[keyHeader]];
+    const source = { ...(caller && { caller }), ...(key && { idempotencyKey: String(key) }) };
+    const fields = fieldsOf(headers["content-type"] ?? "", body);
+    effects.handle({ effect, target: `${method} ${url}`, fields, response, ...source }, responder);
+    return true;
+  };
+  const onDefault: StubHooks["onDefault"] = (sentence, address) => noteInvented({ address, atMs: host.now(), sentence });
+  serveHttpStub(proc, host.id, responses, { onDefault, handleEffect });
 }

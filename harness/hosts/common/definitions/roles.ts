@@ -34,7 +34,7 @@ export interface AppRole {
    * the one that is written, lead to the first port on which it listens. `https` and `tls` reach it without encryption.
    */
   readonly hosts?: readonly string[];
-  /** In an app with devices, `false` spares the role from the restarts of `supports: [persistence]`, as a server needs that keeps its data in memory. Default: true. */
+  /** `false` spares the role from the restarts of `supports: [persistence]`, as a server needs that keeps its data in memory. Default: true. */
   readonly persistent?: boolean;
   /** Ways in which it may stop on purpose in the simulation. They are counted, and are not a violation. The server must still come back. */
   readonly expectedExits?: readonly ExpectedExit[];

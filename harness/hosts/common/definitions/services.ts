@@ -46,6 +46,13 @@ export interface RedisOptions extends Pick<AppRole, "hosts"> {
 export interface HttpStubOptions extends Pick<AppRole, "hosts"> {
   /** JSON bodies by method and path: `{ "POST /v1/charges": { id: "ch_1" } }`. A path also covers those below it. Default: `{}` for every request. */
   readonly responses?: Readonly<Record<string, unknown>>;
+  /**
+   * The requests that have an effect, by its name: `{ charged: "POST /charges" }`. Each is recorded as a fact with the fields of its JSON or
+   * form, unless it repeats an idempotency key. Only in the simulation.
+   */
+  readonly effects?: Readonly<Record<string, string>>;
+  /** The header that has the idempotency key of an effect. Default: "Idempotency-Key". */
+  readonly idempotencyHeader?: string;
 }
 
 /** The options of a MySQL server. Paths count from the file that defines the app. */

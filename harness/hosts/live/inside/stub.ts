@@ -13,5 +13,8 @@ const proc = { globals: { process } };
 void import(bundle).then(({ default: app }: { readonly default: App }) => {
   const { service, options } = app.roles[role] as ServiceRole;
   if (service === "smtp") serveSmtp(proc, false, ({ to }) => console.log(`accepts mail to ${to.join(", ")}`));
-  else serveHttpStub(proc, id, (options as HttpStubOptions).responses ?? {}, (sentence) => logDefaultResponse(routes, sentence));
+  else
+    serveHttpStub(proc, id, (options as HttpStubOptions).responses ?? {}, {
+      onDefault: (sentence) => logDefaultResponse(routes, sentence),
+    });
 });

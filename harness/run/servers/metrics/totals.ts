@@ -5,6 +5,7 @@ import { definedFields } from "../../../text/fields.ts";
 import { type ServerCounts, ServerTotals, type ServerTotalsData } from "./activity.ts";
 import { type DelaySiteCounts, type DelaySitesData, DelaySiteTotals } from "./delay-sites.ts";
 import { addSearches, type SearchFigures } from "./search.ts";
+import { addStepFaults, type StepRow } from "./step-faults.ts";
 
 /** The counts are those of `ServerActivity`. Linux servers always have `facts`, and no other system has. */
 export interface ServerMetrics extends Partial<ServerCounts> {
@@ -13,14 +14,16 @@ export interface ServerMetrics extends Partial<ServerCounts> {
   /** The longest time for which a run has watched its servers after a restart. It is absent if none has. */
   readonly longestWatchUs?: number;
   readonly search?: SearchFigures;
+  /** For jobs under `tolerated`: the table of steps against faults. */
+  readonly stepFaults?: readonly StepRow[];
 }
 
-export interface ServerMetricsData extends Pick<ServerMetrics, "search" | "longestWatchUs"> {
+export interface ServerMetricsData extends Pick<ServerMetrics, "search" | "longestWatchUs" | "stepFaults"> {
   readonly delaySites?: DelaySitesData;
   readonly servers?: ServerTotalsData;
 }
 
-export interface ServerRunMetrics extends Pick<ServerMetricsData, "search" | "delaySites"> {
+export interface ServerRunMetrics extends Pick<ServerMetricsData, "search" | "delaySites" | "stepFaults"> {
   readonly activity?: ServerActivity;
   readonly verdict?: string;
 }
@@ -30,6 +33,7 @@ export class ServerMetricsTotals {
   activity: ServerTotals | undefined;
   private delaySites: DelaySiteTotals | undefined;
   private longestWatchUs = 0;
+  private stepFaults: readonly StepRow[] | undefined;
 
   add(run: ServerRunMetrics): void {
     const { activity, verdict } = run;
@@ -47,20 +51,33 @@ export class ServerMetricsTotals {
   }
 
   data(): ServerMetricsData {
-    const { delaySites, search, longestWatchUs, activity } = this;
+    const { delaySites, search, longestWatchUs, activity, stepFaults } = this;
     const longest = longestWatchUs || undefined;
-    return definedFields({ delaySites: delaySites?.data(), search, longestWatchUs: longest, servers: activity?.data() });
+    return definedFields({
+      delaySites: delaySites?.data(),
+      search,
+      longestWatchUs: longest,
+      servers: activity?.data(),
+      stepFaults,
+    });
   }
 
   metrics(): ServerMetrics {
-    const { delaySites, search, longestWatchUs, activity } = this;
+    const { delaySites, search, longestWatchUs, activity, stepFaults } = this;
     const longest = longestWatchUs || undefined;
-    return definedFields({ delaySites: delaySites?.counts(), ...activity?.counts(), longestWatchUs: longest, search });
+    return definedFields({
+      delaySites: delaySites?.counts(),
+      ...activity?.counts(),
+      longestWatchUs: longest,
+      search,
+      stepFaults,
+    });
   }
 
-  private addShared({ search, delaySites }: ServerRunMetrics, watchUs = 0): void {
+  private addShared({ search, delaySites, stepFaults }: ServerRunMetrics, watchUs = 0): void {
     this.longestWatchUs = Math.max(this.longestWatchUs, watchUs);
     if (search !== undefined) this.search = addSearches(this.search, search);
+    if (stepFaults !== undefined) this.stepFaults = addStepFaults(this.stepFaults ?? [], stepFaults);
     if (delaySites === undefined) return;
     this.delaySites ??= new DelaySiteTotals();
     this.delaySites.merge(delaySites);

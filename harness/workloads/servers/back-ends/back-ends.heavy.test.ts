@@ -9,7 +9,7 @@ import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import type { Op, Workload } from "../../workload.ts";
-import { jobs } from "./jobs.ts";
+import { jobs } from "./jobs/index.ts";
 import { resources } from "./resources.ts";
 import { stock } from "./stock.ts";
 import { uniqueNames } from "./unique-names.ts";

@@ -10,6 +10,7 @@ import { findKeyFacts, findLastFacts, mentionedValues, seriesOf } from "../../..
 import { handlerOf } from "../../../cause/slice/events.ts";
 import { type Act, isUnplanned } from "./acts.ts";
 import type { Difference } from "./difference.ts";
+import { chooseJobEvents, failingJobOf } from "./job-events.ts";
 import { raceWithJob } from "./jobs.ts";
 import { ownersOf } from "./owners.ts";
 import { findRace } from "./race.ts";
@@ -43,6 +44,9 @@ const idsOf = (operations: readonly { readonly id: string }[]): ReadonlySet<stri
 /** `acts`: those until the violation. */
 export function chooseEvents(run: TracedRun, acts: readonly Act[], clues: Clues): Selection {
   const { trace, history, plan } = run;
+  const job = failingJobOf(run, clues.named);
+  if (job !== undefined)
+    return { handler: undefined, race: undefined, disturbed: new Set(), ...chooseJobEvents(run, acts, clues.named, job) };
   const violation = trace.find(({ kind }) => kind === "violation");
   const handler = violation && trace[handlerOf(trace, violation.cause) - 1];
   const race = raceWithJob(run) ?? findRace(run, acts, idsOf(clues.named));

@@ -1,17 +1,22 @@
 /** jobs: clients submit jobs, which the app may run at any time, but must run exactly once. For a service, it is the round trip. */
 
-import { Anomalies, type ConsistencyResult, show } from "../../../check/anomaly.ts";
-import type { Checker } from "../../../check/checkers/checker.ts";
-import { anomalyChecker } from "../../../check/checkers/consistency.ts";
-import type { RecordedOperation, Recording } from "../../../check/checkers/recording.ts";
-import { isFinalRequest } from "../../../check/final-requests.ts";
-import { firstJobs, valueOfJob } from "../../../check/servers/requests.ts";
-import { sessionsLast } from "../../../check/servers/sessions.ts";
-import { lostFromOutput } from "../../lost-writes.ts";
-import type { Timed } from "../../timed.ts";
-import type { Op, RoundTripKind, Workload } from "../../workload.ts";
-import { inBursts } from "./bursts.ts";
-import { describeDoubt, doubtfulWrites, fatesIn, findLostValues } from "./read-values.ts";
+import { z } from "zod";
+import { Anomalies, type ConsistencyResult, show } from "../../../../check/anomaly.ts";
+import type { Checker } from "../../../../check/checkers/checker.ts";
+import { anomalyChecker } from "../../../../check/checkers/consistency.ts";
+import type { RecordedOperation, Recording } from "../../../../check/checkers/recording.ts";
+import { isFinalRequest } from "../../../../check/final-requests.ts";
+import { firstJobs, valueOfJob } from "../../../../check/servers/requests.ts";
+import { sessionsLast } from "../../../../check/servers/sessions.ts";
+import { lostFromOutput } from "../../../lost-writes.ts";
+import { finalRequestNumber, type Timed, timed } from "../../../timed.ts";
+import type { Op, RoundTripKind, Workload } from "../../../workload.ts";
+import { inBursts } from "../bursts.ts";
+import { describeDoubt, doubtfulWrites, fatesIn, findLostValues } from "../read-values.ts";
+import { effectsChecker, nounOf } from "./effects-checker.ts";
+import { EffectsDriver } from "./effects-driver.ts";
+import { describeWait } from "./late-jobs.ts";
+import { latestReadsIn, readingDriver } from "./read-again.ts";
 
 type History = readonly RecordedOperation[];
 type Describe = Workload["describe"];
@@ -50,17 +55,16 @@ function findWrongEntries(history: History, allowsRepeats: boolean, found: Anoma
   }
 }
 
-/** Only a last read is made after the time to settle. */
-const findLostAfterSettling: FindLosses = ({ history }, found) => {
+/** Only a last read is made after the time to settle. A server that lacks a job is read again, and its latest list counts. */
+const findLostAfterSettling: FindLosses = ({ history, jobWork }, found) => {
   const submits = submitsIn(history);
-  const lastReads = [...history.entries()].filter(
-    ([, { input, output }]) => input.f === "done" && input["replica"] !== undefined && Array.isArray(output),
-  );
-  for (const [place, { output }] of lastReads) {
-    const done = new Set(output as unknown[]);
+  const lastReads = latestReadsIn(history);
+  const wait = jobWork?.givenUp === undefined ? "If it may come later, raise `settle`." : describeWait(jobWork.givenUp);
+  for (const place of lastReads) {
+    const done = new Set(history[place]!.output as unknown[]);
     for (const [job, submitted] of submits)
       if (history[submitted]!.outcome === "ok" && !done.has(job))
-        found.add("lost", [submitted, place], () => `Job ${show(job)} was accepted, but never done.`, [job]);
+        found.add("lost", [submitted, place], () => `Job ${show(job)} was accepted, but never done. ${wait}`, [job]);
   }
   return lastReads.length === 0 ? noFinalRead : undefined;
 };
@@ -104,13 +108,49 @@ export const atLeastOnce = {
   onRequest: true,
 } as const;
 
-const base = inBursts<Op>({
+export interface JobSettings extends Timed {
+  readonly effects?: readonly string[] | undefined;
+  readonly field?: string | undefined;
+}
+
+const schema = z.strictObject({
+  ...timed,
+  effects: z
+    .array(z.string(), { error: "expected a list of effects such as [charged, shipped]" })
+    .min(1, { error: "expected at least one effect" })
+    .describe("the effects of an `httpStub`, or other facts, that each accepted job must have exactly once, in this order")
+    .meta({ examples: [["charged", "shipped"]] })
+    .optional(),
+  field: z
+    .string({ error: "expected the name of a field such as order" })
+    .min(1)
+    .describe("with `effects`: the field in which an effect has the number of its job (default: job)")
+    .meta({ examples: ["order", "metadata.order"] })
+    .optional(),
+});
+
+const bursts = inBursts<Op>({
   name: "jobs",
-  doc: "Clients `submit` a `job`, which is a number. `done` returns the list of completed jobs, with one entry for each time that a job ran. Jobs have the settle time to finish.",
+  doc: "Clients `submit` a `job`, which is a number. `done` returns the list of completed jobs, with one entry for each time that a job ran. With `effects`, clients only submit, and the effects show what was done. Faults cover the time in which jobs work, and a late job is waited for.",
   operation: ({ number, choice }) => (choice < 50 ? submit(number) : { f: "done" }),
   read: { f: "done" },
   words: (op) => (op.f === "done" ? "done" : `submit job ${op["job"]}`),
 });
+
+const base: Workload<JobSettings> = {
+  ...bursts,
+  schema,
+  check({ effects, field, ...settings }) {
+    const twice = effects?.find((name, i) => effects.indexOf(name) < i);
+    return [
+      ...bursts.check(settings),
+      ...(twice === undefined ? [] : [{ path: ["effects"], message: `the effect ${twice} is listed twice; list it once` }]),
+      ...(field !== undefined && effects === undefined
+        ? [{ path: ["field"], message: '"field" applies only with "effects"; remove it' }]
+        : []),
+    ];
+  },
+};
 
 /** Returns the checkers of an app whose own `operate` lists the jobs. */
 function ownCheckers(findLosses: FindLosses, more: Pick<Checker, "lastReads"> = {}): Checker[] {
@@ -123,7 +163,7 @@ function ownCheckers(findLosses: FindLosses, more: Pick<Checker, "lastReads"> = 
 }
 
 /** `requestOf` returns the request with this number. */
-function asRoundTrip(requestOf: (number: number) => Op, readsEachValue: boolean): Workload<Timed> {
+function asRoundTrip(requestOf: (number: number) => Op, readsEachValue: boolean): Workload<JobSettings> {
   return {
     ...base,
     roundTrip: { requestOf, writeOf: submit, readsEachValue },
@@ -145,7 +185,7 @@ const describeRequest: Describe = ({ f, job }, result) => {
 /** One request in so many is a write, and the others go to the URL of `connect`. Each write costs several reads. */
 const requestsPerWrite = 4;
 
-function withBuiltInClient(readsEachValue: boolean): Workload<Timed> {
+function withBuiltInClient(readsEachValue: boolean): Workload<JobSettings> {
   const requestOf = (number: number): Op => (number % requestsPerWrite === 0 ? submit(number) : { f: "request" });
   const findLosses = lostAtDeadline((job) => `the value ${valueOfJob(job)}`);
   return {
@@ -157,14 +197,38 @@ function withBuiltInClient(readsEachValue: boolean): Workload<Timed> {
   };
 }
 
-const variants: Readonly<Record<RoundTripKind, Workload<Timed>>> = {
+const variants: Readonly<Record<RoundTripKind, Workload<JobSettings>>> = {
   own: { ...asRoundTrip(submit, false), checkers: ownCheckers(lostAtDeadline((job) => `job ${job}`)) },
   list: withBuiltInClient(false),
   "each-value": withBuiltInClient(true),
 };
 
-export const jobs: Workload<Timed> = {
+/** With `effects`, jobs are numbered from here, so that a story can tell a job's number from the other numbers in a statement. */
+const firstJob = 1_000;
+/** It outlasts the lock of a common queue and the check for stalled jobs, which take 30 s each. */
+const settleWithEffectsUs = 90_000_000;
+
+function withEffects({ effects = [], field = "job" }: JobSettings): Workload<JobSettings> {
+  const settings = { effects, field };
+  return {
+    ...base,
+    followsWork: true,
+    facts: effects,
+    settleUs: settleWithEffectsUs,
+    draw: (given, clients) =>
+      base.draw(given, clients).map((all) => all.map((one, i) => ({ ...one, op: submit(firstJob + i + 1) }))),
+    probes: (_settings, client, round) => [submit(finalRequestNumber(client, round))],
+    describe: ({ job }, result) => `submit ${nounOf(field)} ${job}${result === undefined ? "" : " -> ok"}`,
+    checkers: [effectsChecker(settings)],
+    driver: (_settings, cluster, context) => new EffectsDriver(settings, cluster, context),
+  };
+}
+
+export const jobs: Workload<JobSettings> = {
   ...base,
+  followsWork: true,
+  forSettings: (settings) => (settings.effects === undefined ? undefined : withEffects(settings)),
+  driver: (_settings, cluster, context) => readingDriver(cluster, context),
   findLostWrites: lostFromOutput({ write: "submit", field: "job", read: "done", valueIn: (job) => job }),
   checkers: ownCheckers(findLostAfterSettling, { lastReads: () => [{ f: "done" }] }),
   forRoundTrip: (kind) => variants[kind],

@@ -1,0 +1,36 @@
+/** What a run of the workload `jobs` records of the work that follows the submits. Times are in µs. */
+
+import type { NodeId } from "../../protocol.ts";
+
+/** One fact of those that the workload lists under `effects`. */
+export interface JobEffect {
+  readonly name: string;
+  /** The value of the field that names its job. Undefined if the fact lacks that field. */
+  readonly job: string | undefined;
+  readonly atUs: number;
+}
+
+/** A timer of a server that has yet to fire. */
+export interface PendingTimer {
+  readonly node: NodeId;
+  readonly setAtUs: number;
+  readonly dueUs: number;
+}
+
+/** How the wait for jobs has ended that were still not done. */
+export interface GivenUp {
+  /** "idle": nothing was left to happen. "overtaken": other jobs took far less time. "budget": the wait cost too much. */
+  readonly reason: "idle" | "overtaken" | "budget";
+  /** The wait began at the heal. */
+  readonly waitedUs: number;
+  readonly events: number;
+  /** The earliest timer that was set after the first submit, and that had been pending for most of the wait. */
+  readonly timer?: PendingTimer | undefined;
+}
+
+export interface JobWork {
+  readonly effects: readonly JobEffect[];
+  /** When the last job of the plan was seen to be done. Absent if that is not known. */
+  readonly doneAtUs?: number | undefined;
+  readonly givenUp?: GivenUp | undefined;
+}

@@ -1,0 +1,172 @@
+/** The faults that `tolerated` aims at a step. Each is an ordinary fault, most of which wait for a moment. */
+
+import type { Params, PlannedFault, PlannedMoment } from "../../../faults/fault.ts";
+import type { NodeId } from "../../../protocol.ts";
+import type { BadResponse } from "../../../sim/servers/stubs.ts";
+import type { Plan, Scenario } from "../../../worlds/scenario.ts";
+import type { Chance } from "../../common/chance.ts";
+import type { Step, Work } from "./steps.ts";
+
+/** A fault without its id. It has ended by `endUs` if its step comes as in the run without faults. */
+export type AimedFault = Omit<PlannedFault, "id"> & { readonly endUs: number };
+
+/** One cell of the table of steps against faults. */
+export interface Aim {
+  readonly step: string;
+  readonly column: string;
+  /** The word of its faults. */
+  readonly fault: string;
+  /** Whether a repeat may come long after the last effect, when a lease expires. */
+  readonly repeatsLate?: boolean | undefined;
+  generate(chance: Chance, plan: Plan): AimedFault[];
+}
+
+export interface AimContext {
+  readonly scenario: Scenario;
+  readonly work: Work;
+  /** The servers that may be killed. */
+  readonly durable: readonly NodeId[];
+}
+
+interface Column {
+  readonly name: string;
+  readonly repeatsLate?: true;
+  /** Undefined if it does not apply to the step. */
+  aimAt(step: Step, context: AimContext): Pick<Aim, "fault" | "generate"> | undefined;
+}
+
+/** Where a fault strikes, and whom. */
+interface Place {
+  readonly moment: PlannedMoment;
+  readonly target: Params;
+}
+
+const second = 1_000_000;
+/** A shorter gap before a step is no sleep. */
+const minSleepUs = second;
+const downTimeUs = (chance: Chance): number => 1_000 * chance.pick([20, 100, 500, 2_000]);
+
+const timesOf = ({ workers }: Step): number => workers.reduce((sum, [, times]) => sum + times, 0);
+/** Another run may have fewer occurrences, as when a submit fails or another server takes a job. */
+const nthOf = (times: number, chance: Chance): number => chance.between(1, Math.ceil(times * 0.6));
+
+/** Just before or after one worker sends the step's request, or records its fact. */
+function atWorker(place: "before" | "after", step: Step, chance: Chance): Place {
+  const [by, times] = chance.pick(step.workers);
+  const named =
+    step.kind === "fact" ? ({ what: "fact", name: step.name } as const) : ({ what: "send", name: step.request! } as const);
+  // The same request may be part of the start.
+  return { moment: { place, ...named, by, nth: nthOf(times, chance), fromUs: 0 }, target: { nodes: [by] } };
+}
+
+/** When the step has happened, and its worker does not know that yet. The name of an effect selects its caller. */
+function afterStep(step: Step, chance: Chance): Place {
+  if (step.kind !== "effect") return atWorker("after", step, chance);
+  const moment = { place: "after", what: "fact", name: step.name, by: step.peer!, nth: nthOf(timesOf(step), chance) } as const;
+  return { moment, target: { select: step.name } };
+}
+
+const hasMomentBefore = ({ kind, request }: Step): boolean => kind === "fact" || request !== undefined;
+const mayKill = ({ workers }: Step, { durable }: AimContext): boolean => workers.every(([node]) => durable.includes(node));
+
+function faultAt(fault: string, step: Step, { moment, target }: Place, params: Params, forUs?: number): AimedFault[] {
+  const lasting = forUs === undefined ? {} : { forUs };
+  return [{ fault, atUs: 0, moment, ...lasting, params: { ...target, ...params }, endUs: step.lastUs + (forUs ?? 0) }];
+}
+
+function killAt(step: Step, placeOf: (chance: Chance) => Place): ReturnType<Column["aimAt"]> {
+  return { fault: "kill", generate: (chance) => faultAt("kill", step, placeOf(chance), { disk: "keep" }, downTimeUs(chance)) };
+}
+
+function timedKill(nodes: readonly NodeId[], atUs: number, forUs: number): AimedFault {
+  return { fault: "kill", atUs, forUs, params: { nodes, disk: "keep" }, endUs: atUs + forUs };
+}
+
+/** The stub's fault begins before a request is sent, so it meets at least that one. */
+function badResponseAt(step: Step, responses: readonly BadResponse[], maxUs: number): ReturnType<Column["aimAt"]> {
+  if (step.kind !== "effect" || !hasMomentBefore(step)) return undefined;
+  const generate = (chance: Chance): AimedFault[] => {
+    const place = { ...atWorker("before", step, chance), target: { nodes: [step.peer!] } };
+    const forUs = 1_000 * chance.between(100, maxUs / 1_000);
+    return faultAt("bad-response", step, place, { response: chance.pick(responses), effect: step.name }, forUs);
+  };
+  return { fault: "bad-response", generate };
+}
+
+function lostResponse(step: Step): ReturnType<Column["aimAt"]> {
+  if (step.kind !== "request") return badResponseAt(step, ["none", "late"], 12 * second);
+  const generate = (chance: Chance): AimedFault[] => {
+    const nth = nthOf(timesOf(step), chance);
+    const moment = { place: "after", what: "receive", name: step.request!, by: step.peer!, nth, fromUs: 0 } as const;
+    return faultAt("disconnect", step, { moment, target: { nodes: [step.peer!] } }, { heard: "both" });
+  };
+  return { fault: "disconnect", generate };
+}
+
+/** The first job sleeps from the step before until this one. */
+function killInSleep(step: Step, context: AimContext): ReturnType<Column["aimAt"]> {
+  const { steps, firstSubmitUs } = context.work;
+  const fromUs = steps[steps.indexOf(step) - 1]?.firstUs ?? firstSubmitUs;
+  const sleepUs = step.firstUs - fromUs;
+  if (sleepUs < minSleepUs || !mayKill(step, context)) return undefined;
+  const nodes = step.workers.map(([node]) => node);
+  const timeOf = (chance: Chance): number => fromUs + Math.floor((sleepUs * chance.between(20, 90)) / 100);
+  return { fault: "kill", generate: (chance) => [timedKill(nodes, timeOf(chance), downTimeUs(chance))] };
+}
+
+/** The length of a lease is not known, but `settle` must outlast it. */
+function longPause(step: Step, { scenario }: AimContext): ReturnType<Column["aimAt"]> {
+  const generate = (chance: Chance): AimedFault[] => {
+    const place = hasMomentBefore(step) && chance.odds(50) ? atWorker("before", step, chance) : afterStep(step, chance);
+    return faultAt("pause", step, place, {}, Math.min(scenario.settleUs, scenario.longestOutageUs ?? scenario.settleUs));
+  };
+  return { fault: "pause", generate };
+}
+
+/** In the order in which the seeds take them. */
+const columns: readonly Column[] = [
+  {
+    name: "kill after",
+    repeatsLate: true,
+    aimAt: (step, context) => (mayKill(step, context) ? killAt(step, (chance) => afterStep(step, chance)) : undefined),
+  },
+  { name: "lost response", aimAt: lostResponse },
+  { name: "kill in sleep", aimAt: killInSleep },
+  { name: "status 500", aimAt: (step) => badResponseAt(step, [500], 2 * second) },
+  {
+    name: "kill before",
+    aimAt: (step, context) =>
+      mayKill(step, context) && hasMomentBefore(step) ? killAt(step, (chance) => atWorker("before", step, chance)) : undefined,
+  },
+  { name: "long pause", aimAt: longPause },
+  { name: "refusal", aimAt: (step) => badResponseAt(step, [429, 503], 2 * second) },
+];
+
+/** A submit often writes twice, as to a table and a queue. This kills the servers that take submits while they handle some, or just after. */
+function killInSubmit({ scenario, work, durable }: AimContext): Aim[] {
+  const role = scenario.policy.role ?? scenario.servers[0]!.role;
+  const nodes = scenario.servers.flatMap(({ id, role: own, spare }) => (own === role && spare !== true ? id : []));
+  if (!nodes.every((node) => durable.includes(node))) return [];
+  const generate = (chance: Chance, { operations }: Plan): AimedFault[] => {
+    const submits = operations.filter(({ op }) => op.f === "submit");
+    const timeOf = (atUs: number): number =>
+      atUs + chance.between(Math.floor(work.submitUs / 4), Math.ceil(work.submitUs * 1.25));
+    return chance.some(submits, 3).map(({ atUs }) => timedKill(nodes, timeOf(atUs), 20_000));
+  };
+  return [{ step: "submit", column: "kill after", fault: "kill", generate }];
+}
+
+/** All aims whose faults the scenario tolerates. Each step comes once before any comes again. */
+export function aimsOf(context: AimContext): Aim[] {
+  const ofSteps = columns.flatMap(({ name: column, repeatsLate, aimAt }) =>
+    context.work.steps.flatMap((step) => {
+      const aim = aimAt(step, context);
+      return aim === undefined ? [] : { ...aim, step: step.name, column, repeatsLate };
+    }),
+  );
+  const isTolerated = (aim: Aim): boolean =>
+    context.scenario.faults.some(({ fault, isOptional }) => isOptional === true && fault === aim.fault);
+  const all = [...ofSteps, ...killInSubmit(context)].filter(isTolerated);
+  const rankOf = (aim: Aim): number => all.filter(({ step }) => step === aim.step).indexOf(aim);
+  return all.toSorted((a, b) => rankOf(a) - rankOf(b));
+}

@@ -1,0 +1,74 @@
+/** The effects of HTTP stubs, and the faults that make a stub respond badly to them. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { FaultId } from "../model/fault-target.ts";
+
+/** With `late`, `none` and 500 the request takes effect. With 429 and 503 it does not. */
+export const badResponses = ["late", "none", 500, 429, 503] as const;
+export type BadResponse = (typeof badResponses)[number];
+
+/** By the name of each effect: the method and the path of its requests, as in "POST /charges". */
+export type EffectRoutes = Readonly<Record<string, string>>;
+
+/** The fields that a stub adds to those of the request, in the fact of an effect. */
+export interface EffectSource {
+  /** The server that has sent the request. */
+  readonly caller?: NodeId;
+  readonly idempotencyKey?: string;
+}
+
+/** The longest of the routes that covers a request such as "POST /charges/7". A path also covers those below it. */
+export function findRoute(routes: readonly string[], request: string): string | undefined {
+  const covering = routes.filter((route) => request === route || request.startsWith(`${route.replace(/\/$/, "")}/`));
+  return covering.sort((a, b) => b.length - a.length)[0];
+}
+
+/** The name of the effect that a request has. */
+export function effectOf(effects: EffectRoutes, request: string): string | undefined {
+  const route = findRoute(Object.values(effects), request);
+  return Object.keys(effects).find((name) => effects[name] === route);
+}
+
+export interface StubRule {
+  readonly response: BadResponse;
+  /** Default: all effects of the stub. */
+  readonly effect?: string | undefined;
+}
+
+/** What a stub does with one request. */
+export interface StubOrder {
+  readonly response: BadResponse;
+  /** Whether the fault still lasts. */
+  lasts(): boolean;
+}
+
+/** The active faults of all stubs of a run. */
+export class StubFaults {
+  /** The names of all effects. A world with stubs fills it. */
+  readonly effects = new Set<string>();
+  private readonly rules = new Map<NodeId, Map<FaultId, StubRule>>();
+  private readonly countEffect: (id: FaultId) => void;
+
+  constructor(countEffect: (id: FaultId) => void) {
+    this.countEffect = countEffect;
+  }
+
+  /** Undefined ends the fault. */
+  set(id: FaultId, stub: NodeId, rule: StubRule | undefined): void {
+    const rules = this.rules.get(stub) ?? new Map<FaultId, StubRule>();
+    this.rules.set(stub, rules);
+    if (rule === undefined) rules.delete(id);
+    else rules.set(id, rule);
+  }
+
+  /** Applies the oldest fault that covers this effect, if there is one. */
+  take(stub: NodeId, effect: string): StubOrder | undefined {
+    const rules = this.rules.get(stub);
+    for (const [id, rule] of rules ?? []) {
+      if ((rule.effect ?? effect) !== effect) continue;
+      this.countEffect(id);
+      return { response: rule.response, lasts: () => rules!.has(id) };
+    }
+    return undefined;
+  }
+}

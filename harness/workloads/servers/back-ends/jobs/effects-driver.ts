@@ -1,0 +1,108 @@
+/**
+ * The driver of `jobs` with `effects`. It collects the effects, and ends a run by them:
+ *
+ *     wait for the jobs of the plan, final submits, wait for all jobs, watch for late repeats
+ *
+ * With the ending `requests-first`, the first wait is left out. The watch lasts for `settle`, or only briefly if the plan says so.
+ */
+
+import type { Settled } from "../../../../check/checkers/recording.ts";
+import { isFinalRequest } from "../../../../check/final-requests.ts";
+import type { JobEffect } from "../../../../check/servers/jobs.ts";
+import type { Observation } from "../../../../observations/observation.ts";
+import type { Cluster } from "../../../../sim/index.ts";
+import type { DriverContext, RunDriver, SettlePhase } from "../../../run-driver.ts";
+import { describeUnnamed, type EffectSettings, nounOf, wrongEffectsOf } from "./effects-checker.ts";
+import { LateJobs, lateJob, roughly } from "./late-jobs.ts";
+import { isAccepted, type Job, jobIn, jobsOf, missingEffectOf } from "./ledger.ts";
+
+const shortWatchUs = 2_000_000;
+const watchStepUs = 1_000_000;
+
+const doneAtUsOf = ({ effects }: Job): number => effects.at(-1)!.atUs;
+const tookUsOf = (job: Job): number => doneAtUsOf(job) - job.submit!.invokedAtUs;
+const largest = (values: readonly number[]): number | undefined =>
+  values.length === 0 ? undefined : values.reduce((a, b) => Math.max(a, b));
+
+export class EffectsDriver implements Partial<RunDriver> {
+  private readonly settings: EffectSettings;
+  private readonly cluster: Cluster;
+  private readonly context: DriverContext;
+  private readonly effects: JobEffect[] = [];
+  private late: LateJobs | undefined;
+
+  constructor(settings: EffectSettings, cluster: Cluster, context: DriverContext) {
+    this.settings = settings;
+    this.cluster = cluster;
+    this.context = context;
+    cluster.observeFacts((name, data) => {
+      if (settings.effects.includes(name)) this.effects.push({ name, job: jobIn(data, settings.field), atUs: cluster.nowUs });
+    });
+  }
+
+  settle(phase: SettlePhase): Settled {
+    const { cluster, context } = this;
+    const healedUs = cluster.nowUs;
+    const late = new LateJobs(cluster, context);
+    this.late = late;
+    const progress = {
+      isDone: () => this.isDecided() || this.jobs().every((job) => !isAccepted(job) || this.isDone(job)),
+      longestJobUs: () => largest(this.doneJobs().map(tookUsOf)),
+      stepShare: 1 / 16,
+    };
+    if (context.choices().ending === "quiet-first") late.wait({ ...progress, hasLaterJobs: true });
+    if (this.isOver()) return { waitingClients: [] };
+    const settled = phase.sendFinalRequests();
+    if (settled.waitingClients.length > 0) return settled;
+    late.wait(progress);
+    this.watch();
+    return { ...settled, observations: [...(settled.observations ?? []), ...this.lateJobs(healedUs)] };
+  }
+
+  record(): ReturnType<RunDriver["record"]> {
+    const doneAtUs = largest(this.plannedJobs().map(doneAtUsOf));
+    return { jobWork: { effects: [...this.effects], doneAtUs, givenUp: this.late?.givenUp } };
+  }
+
+  private watch(): void {
+    const { cluster, context } = this;
+    const { settleUs } = context;
+    const forUs = context.choices().watch === "short" ? Math.min(shortWatchUs, settleUs) : settleUs;
+    const endUs = cluster.nowUs + forUs;
+    while (cluster.nowUs < endUs && !this.isOver())
+      cluster.linger(Math.min(endUs - cluster.nowUs, Math.max(watchStepUs, Math.floor(forUs / 64))));
+  }
+
+  private lateJobs(healedUs: number): Observation[] {
+    const job = this.plannedJobs().find((one) => doneAtUsOf(one) > healedUs + this.context.settleUs);
+    return job === undefined ? [] : [lateJob(`${nounOf(this.settings.field)} ${job.id} took ${roughly(tookUsOf(job))}`)];
+  }
+
+  private jobs(): Job[] {
+    return jobsOf(this.context.history(), this.effects);
+  }
+
+  private isDone(job: Job): boolean {
+    return missingEffectOf(job, this.settings.effects) === undefined;
+  }
+
+  private doneJobs(): Job[] {
+    return this.jobs().filter((job) => job.submit !== undefined && this.isDone(job));
+  }
+
+  /** Those of the plan that are done. */
+  private plannedJobs(): Job[] {
+    return this.doneJobs().filter(({ submit }) => !isFinalRequest(submit!));
+  }
+
+  /** Whether no further effect can change the result. */
+  private isDecided(): boolean {
+    const jobs = this.jobs();
+    const isWrong = jobs.some((job) => wrongEffectsOf(job, this.settings.effects).length > 0);
+    return isWrong || describeUnnamed(jobs, this.effects, this.settings) !== undefined;
+  }
+
+  private isOver(): boolean {
+    return this.cluster.stop !== undefined || this.late?.givenUp !== undefined || this.isDecided();
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * Waits for jobs that are not done yet, so that one which is merely late is not called lost.
+ *
+ * The problem: after a kill, a job may wait for a lease of a quarter of an hour, and a workflow may sleep for days. No single timeout fits,
+ * and virtual time is free only while nothing happens. So the wait is bounded by events, and ends in one of these ways:
+ * - The jobs are done.
+ * - *idle*: no event is left, so they never will be.
+ * - *overtaken*: something polls, a long lease would have expired, and another job has needed less than half of the further time.
+ * - *budget*: something polls, and the events are used up.
+ *
+ * Example: a queue polls every 5 s, and its jobs take 2 s. One that is missing is given up 20 minutes and 4 seconds after `settle`.
+ */
+
+import type { GivenUp, PendingTimer } from "../../../../check/servers/jobs.ts";
+import type { Observation } from "../../../../observations/observation.ts";
+import type { Cluster } from "../../../../sim/index.ts";
+import { formatUs } from "../../../../text/units.ts";
+import type { DriverContext } from "../../../run-driver.ts";
+
+/** A job that needs more events than this is too costly to test. An event of a queue that polls its database takes about a millisecond. */
+export const maxEventsOfJob = 20_000;
+/** Until so many have passed, a wait is cheap, however long it lasts. */
+const cheapEvents = 3_000;
+const leaseUs = 20 * 60_000_000;
+const longestUs = 400 * 86_400_000_000;
+const minStepUs = 100_000;
+
+export interface Progress {
+  /** Whether no job is missing any more. It may run the cluster. */
+  isDone(): boolean;
+  /** The longest time from a submit until its job was done, in µs. Undefined while none is. */
+  longestJobUs(): number | undefined;
+  /** Each step of the wait is this share of the time so far. */
+  readonly stepShare: number;
+  /** Whether further jobs will be submitted, which may show how long a job takes. The wait then ends without a result if none has yet. */
+  readonly hasLaterJobs?: boolean;
+}
+
+export class LateJobs {
+  givenUp: GivenUp | undefined;
+  private readonly cluster: Cluster;
+  private readonly context: DriverContext;
+  private readonly healedUs: number;
+  private readonly healedEvents: number;
+
+  /** Create it at the heal. */
+  constructor(cluster: Cluster, context: DriverContext) {
+    this.cluster = cluster;
+    this.context = context;
+    this.healedUs = cluster.nowUs;
+    this.healedEvents = cluster.events;
+  }
+
+  /** Runs the cluster until the jobs are done or given up. */
+  wait(progress: Progress): void {
+    const { cluster } = this;
+    const [fromUs, fromEvents] = [cluster.nowUs, cluster.events];
+    while (cluster.stop === undefined && !progress.isDone()) {
+      const longestJobUs = progress.longestJobUs();
+      const reason = this.reasonToEnd(longestJobUs ?? (progress.hasLaterJobs === true ? 0 : undefined), fromUs, fromEvents);
+      if (reason === "overtaken" && longestJobUs === undefined) return;
+      if (reason !== undefined) {
+        const [waitedUs, events] = [cluster.nowUs - this.healedUs, cluster.events - this.healedEvents];
+        this.givenUp = { reason, waitedUs, events, timer: this.pendingTimer() };
+        return;
+      }
+      cluster.linger(Math.max(minStepUs, Math.floor((cluster.nowUs - fromUs) * progress.stepShare)));
+    }
+  }
+
+  /** `fromUs` and `fromEvents`: when this wait began. */
+  private reasonToEnd(longestJobUs: number | undefined, fromUs: number, fromEvents: number): GivenUp["reason"] | undefined {
+    const { cluster } = this;
+    const { settleUs, isRealTime, mayEndEarly, measuresWork } = this.context;
+    const [waitedUs, events] = [cluster.nowUs - this.healedUs, cluster.events - fromEvents];
+    if (isRealTime === true) return cluster.nowUs - fromUs < settleUs ? undefined : "budget";
+    if (cluster.nextEventUs === Number.POSITIVE_INFINITY) return "idle";
+    if (waitedUs < settleUs) return undefined;
+    if (waitedUs >= longestUs) return "budget";
+    if (cluster.events - this.healedEvents < cheapEvents) return undefined;
+    const allowedUs = settleUs + (mayEndEarly === true ? 0 : leaseUs) + 2 * (longestJobUs ?? 0);
+    if (measuresWork === true && !longestJobUs)
+      return this.expectedEvents(fromUs, events) > maxEventsOfJob ? "budget" : undefined;
+    if (waitedUs >= allowedUs && (longestJobUs !== undefined || mayEndEarly === true)) return "overtaken";
+    // A job that the dry run has finished must fit, even after a restart.
+    return events > 2 * maxEventsOfJob ? "budget" : undefined;
+  }
+
+  /** The events of this wait so far, or those until the timer fires that a job seems to wait for. */
+  private expectedEvents(fromUs: number, events: number): number {
+    const { nowUs } = this.cluster;
+    const { dueUs = nowUs } = this.pendingTimer() ?? {};
+    return nowUs === fromUs ? events : (events * (dueUs - fromUs)) / (nowUs - fromUs);
+  }
+
+  /** The timers of the start, and those of polls, have nothing to do with a job. */
+  private pendingTimer(): PendingTimer | undefined {
+    const firstSubmitUs = this.cluster.operations[0]?.invokedAtUs ?? 0;
+    const halfwayUs = (this.healedUs + this.cluster.nowUs) / 2;
+    const timers = this.context.pendingTimers().filter(({ setAtUs }) => firstSubmitUs <= setAtUs && setAtUs <= halfwayUs);
+    return timers.sort((a, b) => a.dueUs - b.dueUs)[0];
+  }
+}
+
+/** A duration in its largest whole unit but one: "90s", "15m", "72h". */
+export function roughly(us: number): string {
+  if (us >= 2 * 3_600_000_000) return `${Math.round(us / 3_600_000_000)}h`;
+  const unitUs = [60_000_000, 1_000_000, 1_000].find((one) => us >= 2 * one) ?? 1;
+  return formatUs(Math.round(us / unitUs) * unitUs);
+}
+
+/** A sentence on how long a lost job was waited for. */
+export function describeWait({ reason, waitedUs, timer }: GivenUp): string {
+  if (reason === "idle") return "Nothing was left to happen: no server had a timer, and no message was under way.";
+  const waited = `The run went on for ${roughly(waitedUs)} after the faults had ended.`;
+  if (timer === undefined) return `${waited} If the job may come even later, raise \`settle\`.`;
+  return `${waited} ${timer.node} still had a timer of ${roughly(timer.dueUs - timer.setAtUs)}; if the job waits for that, raise \`settle\`.`;
+}
+
+/** `example` says how long one has taken. */
+export function lateJob(example: string): Observation {
+  const text = "a job was done only after `settle` had passed, as it may be behind a lease or a sleep";
+  return { code: "late-job", text, example };
+}
