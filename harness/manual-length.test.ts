@@ -32,8 +32,8 @@ it("each error code has at most 420 words", () => {
   expect(sections.filter((text) => countWords(text) > maxWords.errorCode).map((text) => text.split("\n")[0])).toEqual([]);
 });
 
-it("the README has four paths, which all say what counts as a failure", () => {
-  expect(readPaths().map(({ pages }) => pages.includes("docs/violations.md"))).toEqual([true, true, true, true]);
+it("the README has five paths, which all say what counts as a failure", () => {
+  expect(readPaths().map(({ pages }) => pages.includes("docs/violations.md"))).toEqual([true, true, true, true, true]);
 });
 
 it.each(readPaths())("the path of those who $reader has at most 6,600 words", ({ pages }) => {

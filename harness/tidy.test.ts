@@ -102,9 +102,9 @@ const knowServers: Readonly<Record<string, string>> = {
   sim: `cluster contract/write-order faultable-cluster model/fault-target model/trace node/context node/context-disk
     node/crashes node/disk node/effect-runner node/handler-calls node/lifecycle model/finding-id node/node parts`,
   check: "checkers/recording",
-  faults: "index rolling-restart upgrade",
+  faults: "fault index rolling-restart upgrade",
   alerts: "monitoring/monitor",
-  workloads: "index requests",
+  workloads: "index requests run-driver",
   worlds: `create-cluster final-requests last-reads purpose recording scenario schedule-faults simulation
     upgrades/rollouts world drivers/driven-run drivers/reactive drivers/script`,
   planner: "common/context strategies/long-outage variations",

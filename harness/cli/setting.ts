@@ -50,7 +50,8 @@ function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): str
   if (check === alertsCheck && scenario.observe !== undefined) return alertsDemand;
   const system = catalogue.protocols.find(({ name }) => name === scenario.protocol);
   const named = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
-  const workload = scenario.roundTrip === undefined ? named : workloadOf(scenario, catalogue);
+  const hasVariant = (scenario.roundTrip ?? named?.forSettings) !== undefined;
+  const workload = hasVariant ? workloadOf(scenario, catalogue) : named;
   const checkers = [
     ...(workload === undefined ? [] : [...checkersOf(workload), intactValues(workload)]),
     liveness(scenario.settleUs, 0),
@@ -80,9 +81,9 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
     return lines.map(mask);
   };
   return {
-    words(name, roundTrip) {
+    words(name, roundTrip, settings = {}) {
       const named = catalogue.workloads.find((one) => one.name === name)!;
-      const workload = (roundTrip && named?.forRoundTrip?.(roundTrip)) ?? named;
+      const workload = named?.forSettings?.(settings) ?? (roundTrip && named?.forRoundTrip?.(roundTrip)) ?? named;
       return workload && { ...workload, describe: describeWithMaintenance(workload) };
     },
     yaml: (scenario, origin) => {

@@ -41,7 +41,7 @@ export interface Setting extends MissingPartSink, FolderUse {
   /** What the commands that start real processes end with. Only the console of a user who has consented to `--no-isolation` gets it. */
   readonly consentFlag?: string;
   /** The words of the workload of this name. */
-  readonly words: (workload: string, roundTrip?: Scenario["roundTrip"]) => Words;
+  readonly words: (workload: string, roundTrip?: Scenario["roundTrip"], settings?: unknown) => Words;
   /** An explicit scenario as the YAML that replays it. `origin` is the scenario that has found it. */
   readonly yaml: (scenario: Scenario, origin?: Scenario) => string;
   /** What a check demands, in a sentence: for an invariant, its theorem. Undefined for a check that does not say. */
@@ -147,5 +147,5 @@ export function wordsOf(
   { workload, roundTrip }: Pick<Scenario, "workload" | "roundTrip">,
   { words }: Pick<Setting, "words">,
 ): Words {
-  return words(workload.name, roundTrip);
+  return words(workload.name, roundTrip, workload.settings);
 }

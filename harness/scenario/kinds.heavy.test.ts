@@ -37,7 +37,7 @@ const contained = {
   name: "contained",
   isHttpService: true,
   workloads: [...all.workloads, "requests"],
-  world: { ...hostedWorld, containers: new Map([["server1", container]]) },
+  world: { ...hostedWorld, containers: new Map([["server1", container]]), stubs: { server3: { charged: "POST /charges" } } },
 };
 const paged = {
   ...all,
@@ -705,6 +705,13 @@ const words: Readonly<Record<string, Kind>> = {
     changing("add-server: n1"),
     changing("add-server: leader"),
   ],
+  "bad-response": [
+    `app: contained\n${work}\nfaults: [{ bad-response: any, with: 500, effect: charged }]\n`,
+    ofApp("faults: [{ bad-response: any }]"),
+    `app: contained\n${work}\nfaults: [{ bad-response: server1 }]\n`,
+    `app: contained\n${work}\nfaults: [{ bad-response: any, effect: charge }]\n`,
+    `app: contained\n${work}\nfaults: [{ bad-response: any, with: 404 }]\n`,
+  ],
   bandwidth: [
     item("bandwidth: any, rate: 20/s..200/s, queue: 5"),
     item("bandwidth: any, rate: 20"),
@@ -1007,6 +1014,11 @@ test("every fault", () => {
       3:24: faults[0].add-server: this system does not declare membership changes; a protocol needs \`membership: true\` in a role, and a Maelstrom node or an app needs \`supports: [membership]\` in its scenario.
       4:24: faults[0].add-server: "n1" is not a node, role or selector of this cluster; expected one of server1, server2, server3, server4, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       4:24: faults[0].add-server: expected any, one of the spares (server3), or the name of a server of the role server, found "leader".
+    bad-response
+      3:26: faults[0].bad-response: bad-response applies only to an httpStub with \`effects\`; add such a role, or remove the item.
+      3:26: faults[0].bad-response: bad-response applies only to an httpStub with \`effects\`; write server3.
+      3:39: faults[0].effect: no stub has the effect "charge"; did you mean "charged"?
+      3:37: faults[0].with: expected late, none, 500, 429 or 503, found the number 404.
     bandwidth
       3:34: faults[0].rate: expected messages per second such as 50/s, or a range such as 20/s..200/s, found the number 20.
       3:34: faults[0].rate: at 0/s nothing would ever get through; expected 1/s or more, or the fault hold.

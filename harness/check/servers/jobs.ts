@@ -19,8 +19,8 @@ export interface PendingTimer {
 
 /** How the wait for jobs has ended that were still not done. */
 export interface GivenUp {
-  /** "idle": nothing was left to happen. "overtaken": other jobs took far less time. "budget": the wait cost too much. */
-  readonly reason: "idle" | "overtaken" | "budget";
+  /** workloads/servers/back-ends/jobs/late-jobs.ts explains these. */
+  readonly reason: "idle" | "overdue" | "budget" | "too-costly";
   /** The wait began at the heal. */
   readonly waitedUs: number;
   readonly events: number;

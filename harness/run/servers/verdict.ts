@@ -41,7 +41,8 @@ export function checkDeadlock(soFar: Finding, recording: Recording): Finding {
 function withServerNamed(finding: Finding, { history }: Recording): Finding {
   if (finding.verdict !== "invalid" || !history.some(({ sentTo }) => sentTo !== undefined)) return finding;
   const evidence = finding.evidence?.();
-  if (evidence === undefined) return finding;
+  // The effects of a job are no response.
+  if (evidence === undefined || finding.violation.data?.["effect"] !== undefined) return finding;
   const named = evidence.culprit === undefined ? evidence.core : [evidence.culprit];
   const servers = new Set(named.map((index) => history[index]?.sentTo));
   if (servers.size === 0 || servers.has(undefined)) return finding;

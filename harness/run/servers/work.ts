@@ -36,8 +36,8 @@ export function measureWork(prepared: Prepared, generated: Plan, leadUs: number)
     const options = { plan, observer: finder.observer, measuresWork: true };
     const recording = forReason("dry-run", () => record(prepared, measuredSeed, options));
     const work = workOf(recording, finder, leadUs + (recording.postponedUs ?? 0));
-    const { givenUp, doneAtUs } = recording.jobWork ?? {};
-    if (givenUp?.reason !== "budget" || doneAtUs !== undefined) return { work };
+    const { givenUp } = recording.jobWork ?? {};
+    if (givenUp?.reason !== "too-costly") return { work };
     const run = judgeRun(
       { prepared, seed: measuredSeed, plan, recording },
       rerunsOf(prepared, record, { seed: measuredSeed, plan }),

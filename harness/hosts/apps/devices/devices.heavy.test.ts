@@ -161,7 +161,6 @@ it("restarts only the roles that are persistent, and says so", async () => {
 it.each([
   [{ fields: "ready() {}" }, "", "`ready` is for the clients of `operate`"],
   [{ server: 'persistent: "no"' }, "", 'expected true or false as `persistent` of the role server, found "no"'],
-  [{ server: "persistent: false", fields: "operate() {}" }, "", "only for an app whose first role gets the operations"],
   [{}, "faults: [{ late-start: server, for: 1s }]", "only a device can start late; name their role, or one of device1, device2"],
 ])("refuses %j with %j", async (parts, keys, words) => {
   await expect(prepare(keys, parts)).rejects.toThrow(words);

@@ -12,15 +12,14 @@ import { decodeMail } from "./smtp.ts";
 const folder = mkdtempSync(join(tmpdir(), "stubs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function run(role: string, program: string) {
+async function run(role: string, program: string, faults = "") {
   const own = mkdtempSync(join(folder, "app-"));
   writeFiles(own, {
     "package.json": "{}",
     "main.mjs": program,
     "a.app.js": `import { defineApp, httpStub, smtp } from "seedquake/app";
       export default defineApp({ roles: { api: { entry: "./main.mjs" }, ${role} }, operate: () => new Promise((done) => setTimeout(done, 900)) });`,
-    "a.yaml":
-      "app: ./a.app.js\nclients: 1\nworkload: { counter: { operations: 1, within: 1s } }\ncheck: invariants\nstrategy: random\n",
+    "a.yaml": `app: ./a.app.js\nclients: 1\nworkload: { counter: { operations: 1, within: 1s } }\ncheck: invariants\nstrategy: random\nfaults: [${faults}]\n`,
   });
   const prepared = await prepareFile(join(own, "a.yaml"));
   const traced = await inMacrotask(() => runTraced(prepared, 1, { sites: false }));
@@ -56,6 +55,51 @@ describe("httpStub()", () => {
   it("refuses a response without a method", async () => {
     await expect(run('outside: httpStub({ responses: { "/v1": 1 } })', "")).rejects.toThrow(
       'expected a method and a path as each key of `responses` of the role outside, found "/v1"',
+    );
+  });
+});
+
+describe("the effects of httpStub()", () => {
+  const role = 'pay: httpStub({ hosts: ["pay.test"], effects: { charged: "POST /charges" }, idempotencyHeader: "Request-Id" })';
+  /** Runs the calls, of which each prints its status and the id in its response. */
+  async function charge(calls: string, faults?: string) {
+    const program = `const wait = (ms) => new Promise((done) => setTimeout(done, ms));
+      const charge = (key, body = '{"job":1}') => fetch("https://pay.test/charges", { method: "POST", body, headers: key ? { "request-id": key } : {} })
+        .then(async (response) => console.log(response.status, (await response.json()).id ?? "-"), () => console.log("closed"));
+      (await import("node:net")).createServer().listen(3000);
+      await wait(200); ${calls}`;
+    const { lines, trace } = await run(role, program, faults);
+    return { lines, facts: trace.flatMap((one) => (one.kind === "fact" && one.name === "charged" ? [one.data] : [])) };
+  }
+
+  it("records each new key and each request without one, and refuses a key with other fields", async () => {
+    const form = 'new URLSearchParams({ job: "2", zip: "007" })';
+    const { lines, facts } = await charge(
+      `await charge("a"); await charge("a"); await charge("a", "{}"); await charge("", ${form});`,
+    );
+    expect(lines).toEqual(["200 charged_1", "200 charged_1", "400 -", "200 charged_2"]);
+    expect(facts).toEqual([
+      { job: 1, idempotencyKey: "a", caller: "api" },
+      { job: 2, zip: "007", caller: "api" },
+    ]);
+  });
+
+  it.each([
+    ["500", ["500 -", "200 charged_1", "200 charged_1"]],
+    ["429", ["429 -", "429 -", "200 charged_1"]],
+    ["503", ["503 -", "503 -", "200 charged_1"]],
+    ["late", ["409 -", "200 charged_1", "200 charged_1"]],
+    ["none", ["200 charged_1", "closed", "200 charged_1"]],
+  ])("has one effect for three attempts, if the first two meet bad-response with %s", async (response, expected) => {
+    const calls = 'charge("a"); await wait(100); await charge("a"); await wait(500); await charge("a");';
+    const { lines, facts } = await charge(calls, `{ bad-response: pay, with: ${response}, at: 0s, for: 500ms }`);
+    expect([lines, facts.length]).toEqual([expected, 1]);
+  });
+
+  it("refuses an effect without a method, and one with the name of a role", async () => {
+    await expect(run('pay: httpStub({ effects: { charged: "/charges" } })', "")).rejects.toThrow('found {"charged":"/charges"}');
+    await expect(run('pay: httpStub({ effects: { api: "POST /a" } })', "")).rejects.toThrow(
+      'the effect "api" has the name of a role',
     );
   });
 });

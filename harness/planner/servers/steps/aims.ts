@@ -156,12 +156,17 @@ function killInSubmit({ scenario, work, durable }: AimContext): Aim[] {
   return [{ step: "submit", column: "kill after", fault: "kill", generate }];
 }
 
+/** Whether no effect follows the step. An earlier step must be repeated before its job can be done, so the run waits for that anyway. */
+function isLast(step: Step, { steps }: Work): boolean {
+  return steps.slice(steps.indexOf(step) + 1).every(({ kind }) => kind !== "effect");
+}
+
 /** All aims whose faults the scenario tolerates. Each step comes once before any comes again. */
 export function aimsOf(context: AimContext): Aim[] {
   const ofSteps = columns.flatMap(({ name: column, repeatsLate, aimAt }) =>
     context.work.steps.flatMap((step) => {
       const aim = aimAt(step, context);
-      return aim === undefined ? [] : { ...aim, step: step.name, column, repeatsLate };
+      return aim === undefined ? [] : { ...aim, step: step.name, column, repeatsLate: repeatsLate && isLast(step, context.work) };
     }),
   );
   const isTolerated = (aim: Aim): boolean =>

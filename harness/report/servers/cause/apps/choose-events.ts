@@ -46,7 +46,7 @@ export function chooseEvents(run: TracedRun, acts: readonly Act[], clues: Clues)
   const { trace, history, plan } = run;
   const job = failingJobOf(run, clues.named);
   if (job !== undefined)
-    return { handler: undefined, race: undefined, disturbed: new Set(), ...chooseJobEvents(run, acts, clues.named, job) };
+    return { handler: undefined, race: undefined, ...chooseJobEvents(run, acts, clues.named, job) };
   const violation = trace.find(({ kind }) => kind === "violation");
   const handler = violation && trace[handlerOf(trace, violation.cause) - 1];
   const race = raceWithJob(run) ?? findRace(run, acts, idsOf(clues.named));

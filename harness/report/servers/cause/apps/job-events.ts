@@ -8,6 +8,8 @@ const maxOtherActs = 8;
 
 export interface JobEvents {
   readonly operations: readonly RecordedOperation[];
+  /** The ids of those whose beginning is shown too, because the job's work precedes their response. */
+  readonly disturbed: ReadonlySet<string>;
   readonly acts: readonly Act[];
 }
 
@@ -54,5 +56,7 @@ export function chooseJobEvents(
   // Retries look alike, so each text is shown at most twice.
   const distinct = others.filter((act, i) => others.slice(0, i).filter(({ key }) => key === act.key).length < 2);
   const few = distinct.length <= maxOtherActs ? distinct : [distinct[0]!, ...distinct.slice(1 - maxOtherActs)];
-  return { operations: named, acts: [...stated, ...few] };
+  const shown = [...stated, ...few];
+  const early = named.filter(({ input, returnedAtUs }) => input.f === "submit" && shown.some(({ record }) => record.atUs < returnedAtUs));
+  return { operations: named, disturbed: new Set(early.map(({ id }) => id)), acts: shown };
 }

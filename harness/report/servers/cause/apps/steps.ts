@@ -14,6 +14,7 @@ import { type Act, actsOf } from "./acts.ts";
 import { chooseEvents } from "./choose-events.ts";
 import { crossedClose, sentAgain } from "./connections.ts";
 import { type Difference, differenceOf } from "./difference.ts";
+import { chooseJobEvents, failingJobOf } from "./job-events.ts";
 import { jobStartsIn } from "./jobs.ts";
 import { logSteps } from "./log-lines.ts";
 import { shownMaintenance } from "./maintenance.ts";
@@ -49,11 +50,8 @@ export function appStory(run: TracedRun, words: Words, { named, culprit, isMinim
   const endUs = run.violation!.atUs;
   const acts = actsOf(run).filter(({ record }) => record.atUs <= endUs);
   const difference = differenceOf(run, acts, words, culprit);
-  const isDuringNamed = ({ atUs }: TraceRecord): boolean =>
-    named.some((one) => one.invokedAtUs <= atUs && atUs <= one.returnedAtUs);
   const hasServers = run.story === "servers";
-  const relevance = (effect: TraceRecord): number => Number(isDuringNamed(effect));
-  const faults = hasServers ? [] : faultSteps(run, operations, { isMinimal, relevance });
+  const faults = hasServers ? [] : faultSteps(run, operations, { isMinimal, relevance: relevanceOf(run, acts, named) });
   const chosen = chooseEvents(run, acts, { named, culprit, difference, faultsUs: faults.map(({ atUs }) => atUs) });
   const { race, handler } = chosen;
   const sideOf = (id: string | undefined): number => race?.findIndex((operation) => operation.id === id) ?? -1;
@@ -106,6 +104,15 @@ const shortened = (step: CauseStep): CauseStep => ({ ...step, text: withShortIds
 
 function withTrailSteps(run: TracedRun, steps: readonly CauseStep[], operations: readonly RecordedOperation[]): CauseStep[] {
   return withMessageSteps(run, oncePerRecord(withPageSteps(run, steps, operations)), operations).map(shortened);
+}
+
+/** How closely the effect of a fault is tied to the violation: by whether it falls into a named operation, or how near it is to an event of the failing job. */
+function relevanceOf(run: TracedRun, acts: readonly Act[], named: readonly RecordedOperation[]): (effect: TraceRecord) => number {
+  const job = failingJobOf(run, named);
+  if (job === undefined) return ({ atUs }) => Number(named.some((one) => one.invokedAtUs <= atUs && atUs <= one.returnedAtUs));
+  const ofActs = chooseJobEvents(run, acts, named, job).acts.map(({ record }) => record.atUs);
+  const timesUs = [...ofActs, ...named.map(({ invokedAtUs }) => invokedAtUs)];
+  return ({ atUs }) => 1 / (1 + Math.min(...timesUs.map((us) => Math.abs(us - atUs))));
 }
 
 /** Explains the event at which the run failed: a request that crossed a close, or else its message, if no act of the handler shows it. */

@@ -5,8 +5,9 @@
  * and virtual time is free only while nothing happens. So the wait is bounded by events, and ends in one of these ways:
  * - The jobs are done.
  * - *idle*: no event is left, so they never will be.
- * - *overtaken*: something polls, a long lease would have expired, and another job has needed less than half of the further time.
+ * - *overdue*: something polls, a long lease would have expired, and another job has needed less than half of the further time. Or a year has passed.
  * - *budget*: something polls, and the events are used up.
+ * - *too-costly*: in the dry run, no job is done, or will be, within the events that one may take. They may all sleep, so none is called lost.
  *
  * Example: a queue polls every 5 s, and its jobs take 2 s. One that is missing is given up 20 minutes and 4 seconds after `settle`.
  */
@@ -58,7 +59,7 @@ export class LateJobs {
     while (cluster.stop === undefined && !progress.isDone()) {
       const longestJobUs = progress.longestJobUs();
       const reason = this.reasonToEnd(longestJobUs ?? (progress.hasLaterJobs === true ? 0 : undefined), fromUs, fromEvents);
-      if (reason === "overtaken" && longestJobUs === undefined) return;
+      if (reason === "overdue" && longestJobUs === undefined) return;
       if (reason !== undefined) {
         const [waitedUs, events] = [cluster.nowUs - this.healedUs, cluster.events - this.healedEvents];
         this.givenUp = { reason, waitedUs, events, timer: this.pendingTimer() };
@@ -76,12 +77,12 @@ export class LateJobs {
     if (isRealTime === true) return cluster.nowUs - fromUs < settleUs ? undefined : "budget";
     if (cluster.nextEventUs === Number.POSITIVE_INFINITY) return "idle";
     if (waitedUs < settleUs) return undefined;
-    if (waitedUs >= longestUs) return "budget";
+    if (waitedUs >= longestUs) return "overdue";
     if (cluster.events - this.healedEvents < cheapEvents) return undefined;
     const allowedUs = settleUs + (mayEndEarly === true ? 0 : leaseUs) + 2 * (longestJobUs ?? 0);
     if (measuresWork === true && !longestJobUs)
-      return this.expectedEvents(fromUs, events) > maxEventsOfJob ? "budget" : undefined;
-    if (waitedUs >= allowedUs && (longestJobUs !== undefined || mayEndEarly === true)) return "overtaken";
+      return this.expectedEvents(fromUs, events) > maxEventsOfJob ? "too-costly" : undefined;
+    if (waitedUs >= allowedUs && (longestJobUs !== undefined || mayEndEarly === true)) return "overdue";
     // A job that the dry run has finished must fit, even after a restart.
     return events > 2 * maxEventsOfJob ? "budget" : undefined;
   }

@@ -1,0 +1,143 @@
+/** Jobs whose steps come long after their submits, through the command line. The server keeps a mark on disk for each step. */
+
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { type } from "../../../../dev/testing/command.ts";
+import { writeFiles } from "../../../../hosts/nodejs/testing/project.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "jobs-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+writeFiles(folder, {
+  "package.json": '{ "type": "module" }',
+  "a.app.js": `import { defineApp, httpStub } from "seedquake/app";
+    export default defineApp({
+      roles: {
+        api: { entry: "./server.js" },
+        provider: httpStub({ hosts: ["pay.test"], effects: { charged: "POST /charges", shipped: "POST /shipments" }, responses: { "PUT /mails": {} } }),
+      },
+      async operate({ f, job }, { signal }) {
+        const response = await fetch("http://api:3000/" + (job ?? ""), { method: f === "done" ? "GET" : "POST", signal });
+        if (f === "done") return response.json();
+      },
+    });`,
+  "server.js": `import fs from "node:fs";
+    import http from "node:http";
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0 } = process.env;
+    const wait = (ms) => new Promise((done) => setTimeout(done, ms));
+    const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
+    const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
+    async function step(path, order, method = "POST", below = "") {
+      const headers = NO_KEY === path ? {} : { "idempotency-key": path + order };
+      while (!fs.existsSync("/data/" + path + "-" + order)) {
+        const request = { method, headers, body: JSON.stringify({ order }), signal: AbortSignal.timeout(1000) };
+        if ((await fetch("https://pay.test/" + path + below, request).catch(() => ({}))).ok) mark(path + "-" + order);
+        else await wait(200);
+      }
+    }
+    async function drive(order, dueAt) {
+      await step("charges", order);
+      if (MAIL) await step("mails", order, "PUT", "/" + Math.floor(Math.random() * 1e9));
+      if (String(order) === DROP) return;
+      await wait(dueAt - Date.now());
+      await step("shipments", order);
+    }
+    for (const [, order, dueAt] of marks("order")) wait(Number(LEASE)).then(() => drive(Number(order), Number(dueAt)));
+    if (POLL) setInterval(() => {}, Number(POLL));
+    http.createServer((request, response) => {
+      if (request.method === "GET") return response.end(JSON.stringify(marks("shipments").map(([, order]) => Number(order))));
+      const [order, dueAt] = [Number(request.url.slice(1)), Date.now() + Number(SLEEP)];
+      mark("order-" + order + "-" + dueAt);
+      drive(order, dueAt);
+      response.end();
+    }).listen(3000);`,
+});
+
+const effects = "workload: { jobs: { operations: 3, within: 1s, effects: [charged, shipped], field: order } }";
+const tolerated = "supports: [persistence]\nfaults: [tolerated]";
+
+async function run(...lines: readonly string[]): Promise<{ status: number | null; text: string }> {
+  writeFiles(folder, { "a.yaml": ["app: ./a.app.js", "clients: 1", ...lines].join("\n") });
+  const { status, out, err } = await type(
+    folder,
+    "run",
+    "a.yaml",
+    "--bail",
+    "--workers",
+    "1",
+    "--shrink",
+    "none",
+    "--out",
+    "out",
+  );
+  return { status, text: `${out} ${err}`.replace(/\s+/g, " ") };
+}
+
+it("finds a step without a key after ten minutes, tells the story of that order alone, and replays it", async () => {
+  const { status, text } = await run(effects, tolerated, "runs: 6", "env: { NO_KEY: shipments }");
+  const [story, order, seed] = /order (\d+) was shipped twice.*?\(seed (\d+).* ms done-once is violated/.exec(text)!;
+  expect([status, new Set(story.match(/\b100\d\b(?!\.\d)/g))]).toEqual([1, new Set([order])]);
+  expect(story).toMatch(/submit order \d+.* charged \{.*idempotencyKey.* shipped \{.* is killed.* shipped \{/);
+  expect((await type(folder, "replay", `out/a-${seed}/counterexample.yaml`)).out).toContain(`order ${order} was shipped twice`);
+});
+
+it("passes the correct server, and strikes each step with each fault that applies", async () => {
+  const { status } = await run(effects, tolerated, "runs: 27", 'env: { MAIL: "yes" }');
+  const [{ metrics }] = JSON.parse(readFileSync(join(folder, "out/summary.json"), "utf8")).campaigns;
+  const rows: { step: string; runs: object }[] = metrics.stepFaults;
+  const struck = rows.map(({ step, runs }) => [step, Object.values(runs).filter((count) => count > 0).length]);
+  expect([status, Object.fromEntries(struck)]).toEqual([0, { submit: 1, charged: 6, "PUT /mails/* to provider": 4, shipped: 7 }]);
+});
+
+it("is inconclusive while a step has met no fault, unless that is allowed", async () => {
+  const lines = [effects, "faults: [tolerated]", "runs: 2", 'env: { MAIL: "yes" }'];
+  const { status, text } = await run(...lines);
+  expect([status, text]).toEqual([3, expect.stringContaining('the step "shipped", because no fault has struck it')]);
+  expect((await run(...lines, /allow: \[.*?\]/.exec(text)![0])).status).toBe(0);
+});
+
+it("lets a listed fault that repeats reach a late step", async () => {
+  const fault = "faults: [{ bad-response: provider, effect: shipped, with: 500, every: 200ms, for: 190ms }]";
+  expect((await run(effects, fault, "runs: 3", "env: { NO_KEY: shipments }")).text).toContain("was shipped twice");
+});
+
+it("waits for a job behind a lease of a quarter of an hour, and says how long it took", async () => {
+  const kill = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
+  const { status, text } = await run(effects, kill, "runs: 1", 'env: { SLEEP: "10", LEASE: "900000", POLL: "200" }');
+  expect([status, text]).toEqual([0, expect.stringMatching(/order \d+ took 15m/)]);
+});
+
+it.each([
+  ["", "Nothing was left to happen"],
+  ["200", "The run went on for 2"],
+])("calls a dropped job lost, with a poll of '%s' ms", async (poll, reason) => {
+  const { status, text } = await run(effects, "runs: 1", `env: { SLEEP: "10", DROP: "1002", POLL: "${poll}" }`);
+  expect([status, text]).toEqual([
+    1,
+    expect.stringContaining(`order 1002 was accepted and charged, but never shipped. ${reason}`),
+  ]);
+});
+
+it("sleeps for days if nothing polls, and otherwise refuses with an estimate", async () => {
+  expect((await run(effects, "runs: 1", 'env: { SLEEP: "259200000" }')).status).toBe(0);
+  const { status, text } = await run(effects, "runs: 5", 'env: { SLEEP: "259200000", POLL: "1000" }');
+  expect([status, text]).toEqual([3, expect.stringMatching(/ 1 run.*api has a timer of 72h, which would take 2\d{5} events/)]);
+});
+
+it("waits for late jobs without `effects` too", async () => {
+  const plain = "workload: { jobs: { operations: 6, within: 1s } }";
+  expect((await run(plain, "runs: 1")).status).toBe(0);
+  expect((await run(plain, tolerated, "runs: 2", "env: { SLEEP: '10', DROP: '2' }")).text).toContain(
+    "Job 2 was accepted, but never",
+  );
+});
+
+it.each([
+  [[effects.replace("shipped", "shiped")], 2, 'has no effect or fact "shiped"; did you mean "shipped"?'],
+  [[effects, "faults: [{ kill: provider }]"], 2, "provider is a stub with `effects`, which must not forget them"],
+  [[effects.replace(", field: order", ""), "runs: 1"], 3, 'the effect charged has no field "job"'],
+])("explains the error in %j", async (lines, status, message) => {
+  expect(await run(...lines)).toEqual({ status, text: expect.stringContaining(message) });
+});
