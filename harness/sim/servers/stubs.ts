@@ -1,7 +1,6 @@
 /** The effects of HTTP stubs, and the faults that make a stub respond badly to them. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { FaultId } from "../model/fault-target.ts";
 
 /** With `late`, `none` and 500 the request takes effect. With 429 and 503 it does not. */
 export const badResponses = ["late", "none", 500, 429, 503] as const;
@@ -46,16 +45,17 @@ export interface StubOrder {
 export class StubFaults {
   /** The names of all effects. A world with stubs fills it. */
   readonly effects = new Set<string>();
-  private readonly rules = new Map<NodeId, Map<FaultId, StubRule>>();
-  private readonly countEffect: (id: FaultId) => void;
+  /** By stub, and by the id of the fault. */
+  private readonly rules = new Map<NodeId, Map<string, StubRule>>();
+  private readonly countEffect: (id: string) => void;
 
-  constructor(countEffect: (id: FaultId) => void) {
+  constructor(countEffect: (id: string) => void) {
     this.countEffect = countEffect;
   }
 
   /** Undefined ends the fault. */
-  set(id: FaultId, stub: NodeId, rule: StubRule | undefined): void {
-    const rules = this.rules.get(stub) ?? new Map<FaultId, StubRule>();
+  set(id: string, stub: NodeId, rule: StubRule | undefined): void {
+    const rules = this.rules.get(stub) ?? new Map<string, StubRule>();
     this.rules.set(stub, rules);
     if (rule === undefined) rules.delete(id);
     else rules.set(id, rule);

@@ -69,7 +69,10 @@ describe("the effects of httpStub()", () => {
       (await import("node:net")).createServer().listen(3000);
       await wait(200); ${calls}`;
     const { lines, trace } = await run(role, program, faults);
-    return { lines, facts: trace.flatMap((one) => (one.kind === "fact" && one.name === "charged" ? [one.data] : [])) };
+    return {
+      lines: lines.slice(1),
+      facts: trace.flatMap((one) => (one.kind === "fact" && one.name === "charged" ? [one.data] : [])),
+    };
   }
 
   it("records each new key and each request without one, and refuses a key with other fields", async () => {

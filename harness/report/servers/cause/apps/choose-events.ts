@@ -45,8 +45,7 @@ const idsOf = (operations: readonly { readonly id: string }[]): ReadonlySet<stri
 export function chooseEvents(run: TracedRun, acts: readonly Act[], clues: Clues): Selection {
   const { trace, history, plan } = run;
   const job = failingJobOf(run, clues.named);
-  if (job !== undefined)
-    return { handler: undefined, race: undefined, ...chooseJobEvents(run, acts, clues.named, job) };
+  if (job !== undefined) return { handler: undefined, race: undefined, ...chooseJobEvents(run, acts, clues.named, job) };
   const violation = trace.find(({ kind }) => kind === "violation");
   const handler = violation && trace[handlerOf(trace, violation.cause) - 1];
   const race = raceWithJob(run) ?? findRace(run, acts, idsOf(clues.named));

@@ -57,6 +57,8 @@ export function chooseJobEvents(
   const distinct = others.filter((act, i) => others.slice(0, i).filter(({ key }) => key === act.key).length < 2);
   const few = distinct.length <= maxOtherActs ? distinct : [distinct[0]!, ...distinct.slice(1 - maxOtherActs)];
   const shown = [...stated, ...few];
-  const early = named.filter(({ input, returnedAtUs }) => input.f === "submit" && shown.some(({ record }) => record.atUs < returnedAtUs));
+  const early = named.filter(
+    ({ input, returnedAtUs }) => input.f === "submit" && shown.some(({ record }) => record.atUs < returnedAtUs),
+  );
   return { operations: named, disturbed: new Set(early.map(({ id }) => id)), acts: shown };
 }

@@ -56,9 +56,13 @@ export class LateJobs {
   wait(progress: Progress): void {
     const { cluster } = this;
     const [fromUs, fromEvents] = [cluster.nowUs, cluster.events];
+    // A read sets timers of its own, so idleness is judged before it.
+    let isIdle = false;
     while (cluster.stop === undefined && !progress.isDone()) {
       const longestJobUs = progress.longestJobUs();
-      const reason = this.reasonToEnd(longestJobUs ?? (progress.hasLaterJobs === true ? 0 : undefined), fromUs, fromEvents);
+      const reason = isIdle
+        ? "idle"
+        : this.reasonToEnd(longestJobUs ?? (progress.hasLaterJobs === true ? 0 : undefined), fromUs, fromEvents);
       if (reason === "overdue" && longestJobUs === undefined) return;
       if (reason !== undefined) {
         const [waitedUs, events] = [cluster.nowUs - this.healedUs, cluster.events - this.healedEvents];
@@ -66,6 +70,7 @@ export class LateJobs {
         return;
       }
       cluster.linger(Math.max(minStepUs, Math.floor((cluster.nowUs - fromUs) * progress.stepShare)));
+      isIdle = cluster.nextEventUs === Number.POSITIVE_INFINITY && this.context.isRealTime !== true;
     }
   }
 
@@ -75,7 +80,6 @@ export class LateJobs {
     const { settleUs, isRealTime, mayEndEarly, measuresWork } = this.context;
     const [waitedUs, events] = [cluster.nowUs - this.healedUs, cluster.events - fromEvents];
     if (isRealTime === true) return cluster.nowUs - fromUs < settleUs ? undefined : "budget";
-    if (cluster.nextEventUs === Number.POSITIVE_INFINITY) return "idle";
     if (waitedUs < settleUs) return undefined;
     if (waitedUs >= longestUs) return "overdue";
     if (cluster.events - this.healedEvents < cheapEvents) return undefined;
