@@ -38,11 +38,16 @@ export function metricsOfRun(reported: ReportedRun): RunSeries {
   return series;
 }
 
+/** A run whose jobs sleep for days gets steps of many minutes. */
+function stepMsOf(lengthMs: number): number {
+  return roundSteps.find((ms) => ms * samplesInRun >= lengthMs) ?? 60_000 * Math.ceil(lengthMs / samplesInRun / 60_000);
+}
+
 function collect({ run, scenario }: ReportedRun): RunSeries {
   const { observe } = scenario;
   const startMs = exportedStartMs(observe);
   const lengthMs = run.virtualUs / 1_000;
-  const stepMs = observe === undefined ? (roundSteps.find((ms) => ms * samplesInRun >= lengthMs) ?? 60_000) : scrapeMs(observe);
+  const stepMs = observe === undefined ? stepMsOf(lengthMs) : scrapeMs(observe);
   const store = new Store();
   const [types, helps] = [new Map(run.observed?.types), new Map([...(run.observed?.helps ?? []), ...Object.entries(ownHelps)])];
   for (const { labels, times, values } of run.observed?.series ?? []) {
