@@ -6,6 +6,7 @@ import { groupByKey, judgeClosed } from "./closed-forms/judge.ts";
 import { formOf } from "./closed-forms/registry.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
+import { allowingNullItems } from "./models/containers.ts";
 import { plainModel } from "./plain-model.ts";
 import { type Contradiction, explainByForm, explainBySearch } from "./search/contradiction.ts";
 import { Frontier, type Limits } from "./search/frontier.ts";
@@ -80,7 +81,7 @@ export function checkLinearizable<O extends Operation>(
   anyModel: Model<unknown, O["input"], O["output"]>,
   budget: LinearizabilityBudget = {},
 ): LinearizabilityResult<O> {
-  const model = plainModel(anyModel);
+  const model = allowingNullItems(plainModel(anyModel), history);
   const parts = splitIntoParts(sortByInvocation(history), model);
   const limits: Limits = {
     steps: budget.steps ?? STEPS,

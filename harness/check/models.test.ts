@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { checkLinearizable } from "./linearizable.ts";
 import type { Model } from "./model.ts";
+import { fifoQueue, stack, unorderedQueue } from "./models/containers.ts";
 import { type CasRegisterInput, casRegister, keyValue, register } from "./models.ts";
 import { bruteForce } from "./search/brute-force.ts";
 import { generateHistory } from "./testing/generate.ts";
@@ -97,4 +98,26 @@ it("operations are described in words", () => {
 
 it("keys are independent", () => {
   expect(keyValue.partition?.({ ...read, key: "x" })).toBe("x");
+});
+
+describe("a container that holds null", () => {
+  it.each([
+    [fifoQueue, "enqueue", "dequeue"],
+    [unorderedQueue, "enqueue", "dequeue"],
+    [stack, "push", "pop"],
+  ])("returns it as an item, once: $name", (model, put, take) => {
+    const judge = (...outputs) => {
+      const steps = [...[1, null, 1].map((value) => [{ f: put, value }, null]), ...outputs.map((one) => [{ f: take }, one])];
+      const history = steps.map(([input, output], i) => ({
+        process: 0,
+        input,
+        output,
+        outcome: "ok",
+        invoked: 2 * i,
+        returned: 2 * i + 1,
+      }));
+      return checkLinearizable(history, model).verdict;
+    };
+    expect([judge(1, null, 1, null), judge(1, null, null)]).toEqual(["valid", "invalid"]);
+  });
 });

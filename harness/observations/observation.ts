@@ -47,6 +47,11 @@ export const maxObservations = 200;
 /** Equal for observations that are added up. */
 export const observationKey = ({ code, place = "", text }: Observation): string => `${code} ${place} ${text}`;
 
+/** The `origin` of the violation that a failure is. Baselines store it, so it is never reworded. */
+export function originOf({ code, place }: Observation): { readonly origin?: string } {
+  return place === undefined ? {} : { origin: `${code} at ${place}` };
+}
+
 /** The text with its example in parentheses. */
 export function withExample({ text, example }: Observation): string {
   return example === undefined ? text : `${text} (${example})`;

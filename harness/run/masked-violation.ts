@@ -6,6 +6,11 @@ import type { Mask } from "../text/secrets.ts";
 
 export function maskedViolation(violation: Violation, mask: Mask | undefined): Violation {
   if (mask === undefined) return violation;
-  const { sentence, data } = violation;
-  return { ...violation, sentence: mask(sentence), ...(data && { data: mapTexts(data, mask) }) };
+  const { sentence, data, origin } = violation;
+  return {
+    ...violation,
+    sentence: mask(sentence),
+    ...(data && { data: mapTexts(data, mask) }),
+    ...(origin !== undefined && { origin: mask(origin) }),
+  };
 }

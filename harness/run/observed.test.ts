@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { allowLine, classOf } from "../observations/allow.ts";
 import { observationCodes, observationRows } from "../observations/codes/index.ts";
+import { sameKind } from "./failure/shrink/search.ts";
+import { KnownViolations, withKnown } from "./known-findings.ts";
 import { decideWithObservations } from "./observed.ts";
 
 const valid = { verdict: "valid" };
@@ -34,6 +36,14 @@ describe("the verdict of a run", () => {
     expect(decide(valid, failures).violation).toMatchObject({ sentence: "at 3", atUs: 3 });
     const unlessKnown = (finding) => (finding.violation.atUs === 3 ? valid : finding);
     expect(decide(valid, failures, [], unlessKnown).violation.atUs).toBe(5);
+  });
+
+  it("is another failure at another place, for shrinking and for a baseline", () => {
+    const hung = ["GET /a", "GET /b"].map((place) => ({ code: "hung-request", text: place, place }));
+    const [a, b] = hung.map((one) => decide(valid, [one]).violation);
+    expect([sameKind(a, a), sameKind(a, b)]).toEqual([true, false]);
+    const known = new KnownViolations(withKnown({ servers: [] }, [a]), { history: [] });
+    expect(decide(valid, hung, [], (finding) => known.pass(finding)).violation).toEqual(b);
   });
 });
 

@@ -4,7 +4,7 @@ import type { Finding } from "../check/checkers/checker.ts";
 import type { Violation } from "../check/checkers/violation.ts";
 import { classOf } from "../observations/allow.ts";
 import { observationRows } from "../observations/codes/index.ts";
-import { type Observation, withExample } from "../observations/observation.ts";
+import { type Observation, originOf, withExample } from "../observations/observation.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { KnownViolations } from "./known-findings.ts";
 
@@ -25,8 +25,10 @@ export interface ObservedRun {
 function violationOf(observation: Observation, endUs: number): Violation {
   const { code, data, place, atUs = endUs } = observation;
   const { violates = { family: "checker", check: code, code } } = observationRows[code];
-  const site = violates.family === "contract" ? place : undefined;
-  return { ...violates, sentence: withExample(observation), ...(data && { data }), ...(site !== undefined && { site }), atUs };
+  const violation = { ...violates, sentence: withExample(observation), ...(data && { data }), atUs };
+  if (place === undefined) return violation;
+  // A crash is known by its error, because an edit moves its line. Any other failure is known by its place.
+  return violates.family === "contract" ? { ...violation, site: place } : { ...violation, ...originOf(observation) };
 }
 
 /** Any failure may be a consequence of what the simulation lacks, so a violation is only mentioned. */

@@ -90,4 +90,6 @@ export interface ClusterOptions {
   readonly beat?: (event: number, node: number, atUs: number) => void;
   /** When the first fault may begin. Until then nothing excuses a process that exits with an error. */
   readonly firstFaultUs?: () => number;
+  /** When a fault last began or ended, in µs. Undefined while one is active. */
+  readonly calmSinceUs?: () => number | undefined;
 }

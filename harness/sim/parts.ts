@@ -194,6 +194,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     delays,
     steps,
     isCalm,
+    calmSinceUs: options.calmSinceUs,
     lives,
     roster: operator,
     beginRoute: (client: NodeId) => routes.begin(client),

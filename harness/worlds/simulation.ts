@@ -98,7 +98,8 @@ export class Simulation implements DrivenRun {
     // While the system starts, a plan that will be postponed has no timed fault yet.
     this.firstFaultUs = firstFaultOf(setup, parts.postponesPlan === true ? postponed(plan, Number.POSITIVE_INFINITY) : plan);
     const { createCluster: create = (given) => new Cluster(given), hiddenClient } = parts;
-    const make = (given: ClusterOptions): Cluster => create({ ...given, hiddenClient });
+    const calmSinceUs = (): number | undefined => this.calmSinceUs;
+    const make = (given: ClusterOptions): Cluster => create({ ...given, hiddenClient, calmSinceUs });
     this.cluster = createCluster(setup, plan, seed, options, this.monitoring, () => this.firstFaultUs, make);
     this.faults = new FaultSchedule(setup.faults, this.cluster);
     this.rollouts = attachRollouts(setup, plan, this.cluster, parts.deployment);

@@ -74,7 +74,7 @@ describe("a baseline knows a failure", () => {
     expect(isKnown(another, [stale])).toBe(false);
     expect(isKnown(another, [anyOf])).toBe(true);
     // A failure that was not shrunk cannot be matched to one signature.
-    const unshrunk = { ...violated, failures: [{ ...failure, shrinkRuns: 0, signature: "linearizable" }] };
+    const unshrunk = { ...violated, failures: [{ ...failure, shrinkRuns: 0, minimal: false, signature: "linearizable" }] };
     expect(failuresOf(unshrunk)).toEqual([anyOf]);
     expect(isKnown(unshrunk, [stale])).toBe(true);
   });

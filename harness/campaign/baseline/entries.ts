@@ -1,7 +1,7 @@
 /** Describes what a campaign has found as entries of a baseline, and says which recorded entries accept them. This module is pure. */
 
-import { causesOf, coversCause, findingIdOf, qualifiedCheck } from "../../run/failure/identity.ts";
-import { withoutEvents } from "../../run/failure/signature.ts";
+import { causesOf, coversCause, findingIdOf, qualifiedCheck, violationShape } from "../../run/failure/identity.ts";
+import { shapeIn, withoutEvents } from "../../run/failure/signature.ts";
 import { limitName } from "../../scenario/index.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign, Failure } from "../campaign.ts";
@@ -48,16 +48,17 @@ export function currentEntries(campaign: Campaign): readonly CurrentEntry[] {
 
 /**
  * The fields that identify the entry of a failure. Two failures of one check may still be two bugs: their shrunk stories tell them apart.
- * One that was not shrunk has no such story.
+ * One that was not shrunk has no such story. A search makes plans that need no shrinking, and their shape names the operation.
  */
 export function fieldsOf(failure: Failure): Pick<BaselineEntry, "check" | "service" | "signature" | "cause"> {
-  const { signature, shrinkRuns, fromTest, violation, scenario } = failure;
+  const { signature, shrinkRuns, minimal, fromTest, violation, scenario } = failure;
   const { service } = findingIdOf(violation, scenario.servers);
   const own = { check: qualifiedCheck(violation), ...(service !== undefined && { service }) };
   if (fromTest?.cause !== undefined) return { ...own, signature, cause: fromTest.cause };
   const cause = causesOf(violation);
   const hasStory = shrinkRuns > 0 || fromTest !== undefined;
-  return { ...own, ...(hasStory && { signature }), ...(cause.length > 0 && { cause }) };
+  const identity = hasStory ? { signature } : minimal && { signature: violationShape(violation) };
+  return { ...own, ...identity, ...(cause.length > 0 && { cause }) };
 }
 
 /** Whether the entry accepts this service and cause. */
@@ -98,7 +99,8 @@ export function accepts(entry: BaselineEntry, found: CurrentEntry): boolean {
   if (replay !== undefined) return conclusionOf(replay) === "same";
   // The example was compared with this failure, and nothing has shown that they are one bug.
   if (entry.example !== undefined && found.evidence !== undefined) return false;
-  return found.signature === undefined || entry.signature === found.signature;
+  // The finding of a search has only a shape, whereas its entry from 0.2.0 has a story too.
+  return found.signature === undefined || [entry.signature, shapeIn(entry.signature)].includes(found.signature);
 }
 
 /** A search that --time has ended says nothing about the findings that it did not reach. */

@@ -19,6 +19,8 @@ export interface Violation {
   readonly data?: ViolationData;
   /** For an error in a handler: the line of source that it came from. */
   readonly site?: string;
+  /** For an observed failure other than a crash: its code and place, as in "hung-request at GET /orders". Baselines store it. */
+  readonly origin?: string;
   /** For a stall: the source lines of a cycle of locks that the run ends in. */
   readonly cycle?: string;
   /** For a server that hangs: the function in which it waits. */

@@ -41,7 +41,7 @@ export const unorderedQueue: Model<UnorderedState, QueueInput, unknown> = {
     const isEmpty = items.length === taken;
     if (output === undefined) return { items, taken: isEmpty ? taken : taken + 1 };
     // All that is left has been taken by now, and cannot come out later.
-    if (output === null) return isEmpty ? { items: [], taken: 0 } : undefined;
+    if (output === null && isEmpty) return { items: [], taken: 0 };
     const at = isEmpty ? -1 : items.findIndex((item) => isSameData(item, output));
     return at === -1 ? undefined : { items: items.toSpliced(at, 1), taken };
   },
@@ -78,6 +78,17 @@ export const priorityQueue: Model<readonly number[], PriorityQueueInput, unknown
   readOnly: (input, output) => input.f === "delete-min" && output === null,
   describe: describeContainerOperation,
 };
+
+/** The model for these operations. If a queue or a stack can hold null, a response of null may have removed an item, and is not read-only. */
+export function allowingNullItems<State, In, Out>(
+  model: Model<State, In, Out>,
+  operations: readonly { readonly input: unknown }[],
+): Model<State, In, Out> {
+  if (![fifoQueue, stack].some(({ step }) => Object.is(step, model.step))) return model;
+  const putsNull = ({ input }: { readonly input: unknown }): boolean => Object(input).value === null;
+  const holdsNull = (model.init as readonly Value[]).includes(null) || operations.some(putsNull);
+  return holdsNull ? { ...model, readOnly: () => false } : model;
+}
 
 function takeItem<Items extends readonly unknown[]>(
   items: Items,

@@ -138,6 +138,23 @@ describe("errors", () => {
     expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
   });
 
+  it.each([
+    ["3s", "valid"],
+    ["100ms", "invalid"],
+  ])("of an aborted transaction are excused only during a fault: %s", async (duration, verdict) => {
+    const page = `const open = indexedDB.open("db", 1);
+      open.onupgradeneeded = () => open.result.createObjectStore("s");
+      setTimeout(() => {
+        const put = open.result.transaction("s", "readwrite").objectStore("s").put(1, 1);
+        put.onerror = () => Promise.reject(put.error);
+        put.transaction.abort();
+      }, 1800);`;
+    const server = 'import http from "node:http";\nhttp.createServer((_, response) => response.end()).listen(3000);';
+    const { run } = await runPage({ page, server, faults: [{ pause: "server", at: "200ms", for: duration }] });
+    expect(run.verdict).toBe(verdict);
+    expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
+  });
+
   it("can be forbidden", async () => {
     const { run } = await runPage({ page, scenario: { invariants: [{ never: "uncaught-error" }] } });
     expect(run.violation?.sentence).toContain("Error: one");

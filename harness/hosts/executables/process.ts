@@ -307,6 +307,9 @@ export class ExecutableProcess implements Process {
       output.flush();
       const last = lastLineIn(output.lastLines, (lines) => startProblem ?? reasonAmong(lines));
       const limit = code === 0 ? undefined : (startProblem ?? this.limitReached(output));
+      // An exception or a panic is a usual way for a check to fail.
+      if (options.belongsToContainer && crash?.isAccidental === true && crash.isException !== true && limit === undefined)
+        this.host.life?.onChildCrash(basename(process.executable), { code, crash, ...last, ...calls });
       options.onExit({ code, crash, ...last, limit, ...calls, diskError });
       return;
     }

@@ -27,6 +27,12 @@ export const recoveryCodes = {
       "For longer than `settle` after the faults, a server of a protocol failed an operation that it had served before, and that others served.",
     place: "the name of the operation",
   },
+  "late-start": {
+    class: "failure",
+    means:
+      "After the faults, a running Linux server opened its port later than the `settle` that the scenario states, and no other server could be reached.",
+    place: "the role",
+  },
   "late-failures": {
     class: "failure",
     means: "Long after a restart, at least 4 of 12 requests failed, although none fails in control runs.",

@@ -66,6 +66,7 @@ const failure = z.looseObject({
       .describe("What went wrong within the check, however the sentence is worded; absent: the check gives none"),
     data: record(z.unknown()).optional().describe("The values that the sentence names"),
     site: z.string().optional().describe("For an error in a handler: its file and line"),
+    origin: z.string().optional().describe("For an observed failure other than a crash: its code and place"),
     evidence: z
       .looseObject({ operations: z.array(z.string()), values: z.array(z.unknown()), fromUs: us, toUs: us })
       .optional()

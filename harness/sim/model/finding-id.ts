@@ -9,22 +9,25 @@ export interface FindingId {
   readonly check: string;
   /** The role of the process that has ended or has not recovered. */
   readonly service?: string | undefined;
-  /** Why that process has ended, or which assertion has failed. */
+  /** Why that process has ended, which assertion has failed, or where a failure was observed. */
   readonly cause?: string | undefined;
   /** How a check of the history has failed. Only shrinking uses it, to keep a failure from turning into a known one. */
   readonly symptom?: string | undefined;
 }
 
-export type Reported = Pick<Stop, "check" | "code" | "data">;
+export type Reported = Pick<Stop, "check" | "code" | "data"> & { readonly origin?: string };
 export type Servers = readonly { readonly id: NodeId; readonly role: string }[];
 
 /** The codes of the violations in which a process has ended. */
 export const exitCodes = ["handler-threw", "error-exit", "cannot-start"];
 
-/** Why a process has ended, or which assertion has failed; undefined for other violations. Different causes are different failures. */
-export function exitCause({ code = "", data }: Pick<Stop, "code" | "data">): string | undefined {
+/**
+ * Why a process has ended, which assertion has failed, or where a failure was observed; undefined for other violations. Different causes are
+ * different failures.
+ */
+export function exitCause({ code = "", data, origin }: Omit<Reported, "check">): string | undefined {
   const cause = [...exitCodes, ...assertionCodes].includes(code) ? data?.["cause"] : undefined;
-  return typeof cause === "string" ? cause : undefined;
+  return typeof cause === "string" ? cause : origin;
 }
 
 /** `servers` are those of the violation's scenario. */

@@ -37,6 +37,7 @@ export interface ContextDependencies extends WaitDependencies {
   readonly recorder: Recorder;
   /** Whether no fault has begun yet. */
   readonly isCalm: () => boolean;
+  readonly calmSinceUs: (() => number | undefined) | undefined;
   readonly lives: Lives | undefined;
   readonly beginRoute: (client: NodeId) => Route;
   readonly roster?: MachineContext["roster"];
@@ -278,6 +279,11 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   get isCalm(): boolean {
     return this.deps.isCalm();
+  }
+
+  get sinceFaultUs(): number {
+    const { loop, calmSinceUs } = this.deps;
+    return loop.nowUs - (calmSinceUs?.() ?? loop.nowUs);
   }
 
   exitedWithError(code: number, cause?: string): void {

@@ -210,6 +210,8 @@ export interface MachineContext extends Context {
   exitedWithError(code: number, cause?: string): void;
   /** Whether no fault has begun. */
   readonly isCalm: boolean;
+  /** How long ago a fault last began or ended, in µs. It is 0 while one is active. */
+  readonly sinceFaultUs: number;
   /** Ends the run with a violation of the contract, after what the handler has done so far. */
   breach(violation: ContractViolation): void;
   /** Calls `action` once the earlier effects of the handler have been applied, and never if a crash falls before that. */

@@ -11,6 +11,7 @@ import { recordObservation } from "../../machine/observed.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure } from "../../machine/restart-invariant.ts";
 import { anyPort, running as keepsRunning } from "./abilities.ts";
 import { mayBlame } from "./blame.ts";
+import { LateStarts } from "./late-starts.ts";
 import type { Blame, RecoveryResult } from "./result.ts";
 import { staysAway, vitalsOf, type WatchedCluster, type WatchedServer } from "./servers.ts";
 import { findShortfalls, isEssential, type Shortfall } from "./shortfalls.ts";
@@ -51,17 +52,21 @@ export class Recovery {
     return { watchedUs, away, blamed };
   }
 
-  /** Before the final requests: runs until the servers listen, so that a slow start does not count against `settle`. */
-  awaitListeners(): void {
+  /** Before the final requests: runs until the servers listen. A slow start counts against `settle` only if that is a hard deadline. */
+  awaitListeners(hasHardDeadline = false): void {
     const { cluster, setup } = this;
     let servingSinceUs: number | undefined;
+    const limitUs = setup.scenario.settleUs + (setup.healthy?.startUs ?? 0);
+    const starts = hasHardDeadline ? new LateStarts(cluster.nowUs + this.backoffUs + this.hangUs, limitUs) : undefined;
     this.awaitMatch("port", (lacks) => {
+      starts?.look(cluster.nowUs, this.servers(), lacks);
       if (lacks.some(({ server, ability }) => !server.hasProcess || isEssential(server, ability))) servingSinceUs = undefined;
       else servingSinceUs ??= cluster.nowUs;
     });
+    if (this.abandoned.size > 0 || cluster.stop !== undefined) return;
     // Clients send nothing meanwhile, so they cannot show that the recovery was slow.
-    const isSlow = cluster.nowUs - (servingSinceUs ?? cluster.nowUs) > setup.scenario.settleUs + (setup.healthy?.startUs ?? 0);
-    if (isSlow && this.abandoned.size === 0 && cluster.stop === undefined)
+    starts?.report(cluster.nowUs);
+    if (cluster.nowUs - (servingSinceUs ?? cluster.nowUs) > limitUs)
       recordObservation("slow-recovery", "a running server took longer than `settle` to open all its ports again");
   }
 

@@ -176,7 +176,7 @@ export class RunRecovery {
   recover(skipsWatch = false): RecoveryResult {
     const { app, recovery, hasServers, run, cluster } = this;
     const { isExcused } = run;
-    const awaitListeners = (): void => (isExcused || !hasServers ? undefined : recovery?.awaitListeners());
+    const awaitListeners = (): void => (isExcused || !hasServers ? undefined : recovery?.awaitListeners(this.hasHardDeadline));
     app?.commands?.finish(awaitListeners);
     awaitListeners();
     this.skippedQuietUs = this.needlessQuietUs();
@@ -279,11 +279,15 @@ export class RunRecovery {
     return undefined;
   }
 
-  /** Whether clients may wait longer than `settle`. A scenario that states that time has chosen its deadline itself. */
-  private mayRecoverSlowly(): boolean {
+  /** A scenario that states `settle` has chosen its deadline itself. */
+  private get hasHardDeadline(): boolean {
     const { hasDefaultSettle, allow } = this.setup.scenario;
-    const isSoft = hasDefaultSettle === true || classOf(lateRecovery, allow) === "allowed";
-    if (!this.hasServers || this.lives === undefined || !isSoft) return false;
+    return hasDefaultSettle !== true && classOf(lateRecovery, allow) !== "allowed";
+  }
+
+  /** Whether clients may wait longer than `settle`. */
+  private mayRecoverSlowly(): boolean {
+    if (!this.hasServers || this.lives === undefined || this.hasHardDeadline) return false;
     const hasRestarted = this.lives.all.some(({ stability }) => stability.starts > 1);
     return hasRestarted || this.cluster.operations.some(({ outcome }) => outcome === "ok");
   }

@@ -65,6 +65,17 @@ it.each<[string, object, number, RegExp]>([
   expect(result.status, result.said).toBe(status);
 });
 
+it.each([
+  [crash, 1, /a child process on web, died of SIGSEGV/],
+  ["die", 0, /1 run/],
+])("judges a health check whose first try ends with %s", async (failure, status, pattern) => {
+  const check = `exit if -e "/tmp/checked"; open(F, ">/tmp/checked"); ${failure}`;
+  const healthcheck = { test: ["CMD", "perl", "-e", check], interval: "1s" };
+  const result = await run({ ...web("dial()"), healthcheck }, { faults: [] });
+  expect(result.said).toMatch(pattern);
+  expect(result.status, result.said).toBe(status);
+});
+
 it("blames no fault for a limit that only a long run reaches", async () => {
   const workload = { requests: { operations: 220, within: "6s" } };
   const { status, said } = await run(web("dial()", "$status = 429 if $count > 200"), { workload });

@@ -86,6 +86,7 @@ export class HealthWatch {
       const spawned = process.spawn({
         argv: check.argv,
         isQuiet: true,
+        belongsToContainer: true,
         onExit: (exit) => {
           hasEnded = true;
           this.hasPassed ||= exit.code === 0;

@@ -25,6 +25,8 @@ export interface SpawnOptions {
   readonly credentials?: Credentials;
   /** Whether its output stays out of the run's log. */
   readonly isQuiet?: boolean;
+  /** Whether the platform runs it as a check or a hook of the container. A crash such as SIGSEGV is then judged like that of a child process. */
+  readonly belongsToContainer?: boolean;
   /** Its first three descriptors. By default it reads /dev/null, and prints into the run's log. */
   readonly streams?: readonly OpenFile[];
   /** Decides its random bytes and those of its children, which then depend neither on the time nor on other processes. */

@@ -13,14 +13,17 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 let count = 0;
 /** The server gives its first request to `handler`, and responds to the others at once. */
-function prepared(handler: string, { path = "/orders", faults = "", more = "", signal = "signal", method = "GET" } = {}) {
+function prepared(
+  handler: string,
+  { path = "/orders", faults = "", more = "", signal = "signal", method = "GET", workload = "requests: {" } = {},
+) {
   const project = join(folder, String(++count));
   writeFiles(project, {
     "server.cjs": `let seen = 0; require("http").createServer((req, res) => { if (seen++) return res.end(); ${handler} }).listen(3000);`,
     "app.js": `import { defineApp } from "seedquake/app";
       export default defineApp({ roles: { api: { entry: "./server.cjs" } },
         operate: async (op, { signal }) => void (await (await fetch("http://api:3000${path}", { method: "${method}", ${signal} })).text()) });`,
-    "test.yaml": `app: ./app.js\nclients: 1\nworkload: { requests: { operations: 4, within: 100ms } }\nsettle: 10s\n${more}\nstrategy: random\nfaults: [${faults}]\n`,
+    "test.yaml": `app: ./app.js\nclients: 1\nworkload: { ${workload} operations: 4, within: 100ms } }\nsettle: 10s\n${more}\nstrategy: random\nfaults: [${faults}]\n`,
   });
   return prepareFile(join(project, "test.yaml"));
 }
@@ -44,6 +47,12 @@ describe("a request without a response", () => {
     ['allow: [{ code: hung-request, at: "GET /items" }]', "invalid"],
   ])("with %s is %s", async (more, verdict) => {
     expect((await run("", { more, path: "/orders/7" })).verdict).toBe(verdict);
+  });
+
+  it("has a route without the key of its operation", async () => {
+    const workload = "key-value: { keys: 2,";
+    const { observations } = await run("", { path: '/keys/" + op.key + "', workload, more: "check: [invariants]" });
+    expect(observations).toContainEqual(expect.objectContaining({ code: "hung-request", place: "GET /keys/*" }));
   });
 
   it("is listed as not tested if its handler may have cancelled it", async () => {

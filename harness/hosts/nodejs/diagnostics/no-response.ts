@@ -114,6 +114,13 @@ function mayBeLongPoll(response: ServerResponse, { request, url }: OpenRequest):
   return awaitingClose.has(response) || awaitingClose.has(request) || (request.method === "GET" && longPollUrl.test(url));
 }
 
+/** The key, the item and the value of an operation differ between seeds, so they are no part of a route. */
+function withoutArguments(route: string, { input }: RecordedOperation): string {
+  const { key, item, value } = Object(input);
+  const segments = [key, item, value].filter((one) => typeof one === "string").map(encodeURIComponent);
+  return route.replace(/(?<=\/)[^/]+/g, (segment) => (segments.includes(segment) ? "*" : segment));
+}
+
 /** The requests for which an operation timed out, and which the same process still holds. Reading a closed one would count as an access. */
 function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
   return [...watch!.open].flatMap(([response, entry]) => {
@@ -136,7 +143,7 @@ function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
         node: proc.host.id,
         client: entry.client,
         operation: operation.id,
-        route: entry.route,
+        route: withoutArguments(entry.route, operation),
         mayBeLongPoll: entry.mayBeLongPoll ?? mayBeLongPoll(response, entry),
         receivedAtUs,
         waitedUs: patienceUs,

@@ -44,7 +44,7 @@ export const isRetryPlan = (plan: RacePlan): boolean =>
 const isRetried = (response: ApiResponse | undefined): boolean =>
   response === undefined || response.status >= 500 || response.hasErrors === true || [408, 429].includes(response.status);
 
-/** `single`: a plan with one request under test. Tries the disturbances until one shows a violation. */
+/** `single`: a plan with one request under test. After a violation, it only tries the faults at further calls, which may be repeated too. */
 export function* searchRetries(
   runner: AppRunner,
   findings: Findings,
@@ -54,7 +54,9 @@ export function* searchRetries(
   const subject = subjectOf(single);
   const { group: _, ...call } = callOf(subject);
   if (isListed(runner.settings.exempt, call.f)) return;
+  let hasFailed = false;
   for (const disturbance of disturbances) {
+    if (hasFailed && disturbance === "lost-response") continue;
     const disturbed = withSubject(
       withoutFinalReads(single),
       disturbance === "lost-response" ? { losesResponse: true } : { preempt: [disturbance] },
@@ -67,7 +69,7 @@ export function* searchRetries(
       plan = disturbed;
       execution = yield* execute(sequenceOf(plan));
     }
-    if (yield* examine(runner, findings, judgeRetry, plan, execution)) return;
+    if (yield* examine(runner, findings, judgeRetry, plan, execution)) hasFailed = true;
   }
 }
 

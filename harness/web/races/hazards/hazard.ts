@@ -6,7 +6,7 @@
 import type { Violation } from "../../../check/checkers/checker.ts";
 import type { PlannedOperation } from "../../../check/checkers/reruns.ts";
 import { classOf } from "../../../observations/allow.ts";
-import type { Observation } from "../../../observations/observation.ts";
+import { type Observation, originOf } from "../../../observations/observation.ts";
 import { notTested } from "../../../text/notes.ts";
 import { type Call, describeCall } from "../call.ts";
 import { endOf } from "../checks/observed.ts";
@@ -49,7 +49,10 @@ export function describeSent(one: PlannedOperation, { attempts }: Execution): st
   return describeCall((attempts.get(one.id)?.input ?? one.op) as Call);
 }
 
-export function violationOfProblem({ sentence, causes, rows = [], remedy }: Problem, { attempts }: Execution): Violation {
+export function violationOfProblem(
+  { sentence, causes, rows = [], remedy, observation }: Problem,
+  { attempts }: Execution,
+): Violation {
   const endsUs = causes.flatMap(({ id }) => (attempts.has(id) ? [endOf(attempts.get(id)!)] : []));
   return {
     family: "checker",
@@ -57,6 +60,7 @@ export function violationOfProblem({ sentence, causes, rows = [], remedy }: Prob
     code: callOf(causes.at(-1)!).f,
     sentence,
     data: { ...(rows.length > 0 && { rows: rows.join("\n") }), remedy },
+    ...(observation && originOf(observation)),
     atUs: Math.max(0, ...endsUs),
   };
 }

@@ -1,6 +1,7 @@
 /** Each hazard on a small app: the bug is found with the right explanation, and the corrected operation beside it is not blamed. */
 
 import { expect, it } from "vitest";
+import { accepts, currentEntries } from "../../../campaign/baseline/entries.ts";
 import type { SmallApp } from "../testing/apps.ts";
 import { markPaid, shopThatPays, sqlite } from "../testing/database-apps.ts";
 import { campaignRunner } from "../testing/searching.ts";
@@ -130,6 +131,22 @@ it("fails an app that retries a call by itself, unless the key stays the same or
   await findings({ ...retrying("{}"), scenario: line }, 0);
   await findings(retrying("{}", "side-effects: best-effort"), 0);
   await findings(retrying('{ "idempotency-key": id }'), 0);
+});
+
+it("has an entry of a baseline for each call that the app repeats, which accepts no other", async () => {
+  const app = shopThatPays(`if (await get("UPDATE orders SET status = 'paid' WHERE id = ? AND status = 'open' RETURNING id", id))
+    for (const path of ["/charges", "/refunds"]) {
+      const send = () => Promise.race([post(path, {}), sleep(500)]).catch(() => {});
+      (await send()) ?? (await send());
+    }`);
+  const entries = currentEntries(await run({ ...app, settings: "budget: 10, also: [retries]" }, 2));
+  expect(entries.map((found) => entries.map((entry) => accepts(entry, found)))).toEqual([
+    [true, false],
+    [false, true],
+  ]);
+  const ofOtherRoute = { ...entries[0]!, cause: [], signature: "checker/as-if-serial: POST /orders" };
+  expect(accepts(entries[0]!, ofOtherRoute)).toBe(false);
+  expect(accepts({ ...entries[0]!, signature: `${entries[0]!.signature}; without a crash` }, entries[0]!)).toBe(true);
 });
 
 it("accepts a key that stays the same, also when the process is killed", async () => {

@@ -66,6 +66,9 @@ type Suspicion = Omit<RaceFinding, "plan"> & { readonly violation: Violation; re
 
 const serverError: Impact = { severity: "server-errors", tables: [] };
 
+/** Whether two observed failures have different places, as the repetitions of two outgoing calls have. */
+const isElsewhere = (a?: Observation, b?: Observation): boolean => a !== undefined && b !== undefined && a.place !== b.place;
+
 export class Findings {
   /** Those that fail the scenario, and those that its setting `allow` accepts. */
   readonly all: RaceFinding[] = [];
@@ -243,7 +246,7 @@ export class Findings {
     return severity !== "wrong-data" && this.runner.settings.allow?.includes(severity) === true ? this.accepted : this.all;
   }
 
-  private has(finding: Pick<RaceFinding, "kind" | "f" | "impact" | "cause" | "effects">): boolean {
+  private has(finding: Pick<RaceFinding, "kind" | "f" | "impact" | "cause" | "effects" | "observation">): boolean {
     if (this.findsEachEffect && finding.effects !== undefined) {
       // The roles of tables may still change, so only wrong data that does not depend on them stands for a weaker finding.
       const known = [...this.all, ...this.accepted].filter(
@@ -255,8 +258,11 @@ export class Findings {
       return isKnownCheck && allNamesOf(finding.effects).every((name) => names.includes(name));
     }
     const list = this.listOf(finding);
-    const isAlike = ({ kind, f, impact }: RaceFinding): boolean =>
-      kind === finding.kind && f === finding.f && (list === this.all || covers(impact, finding.impact));
+    const isAlike = ({ kind, f, impact, observation }: RaceFinding): boolean =>
+      kind === finding.kind &&
+      f === finding.f &&
+      !isElsewhere(observation, finding.observation) &&
+      (list === this.all || covers(impact, finding.impact));
     return list.some(isAlike);
   }
 

@@ -75,6 +75,7 @@ function execute(argv: readonly string[], site: ActionSite, finish: (outcome: Ou
     spawned = process.spawn({
       argv,
       isQuiet: true,
+      belongsToContainer: true,
       onExit(exit) {
         isOver = true;
         const isVoid = (exit.code === 126 || exit.code === 127) && exit.limit !== undefined;
