@@ -85,7 +85,15 @@ it("waits for less if the servers are busy when idle", () => {
   expect(Math.max(...plansOf(tiny({}, general)).map(waitUsOf))).toBeGreaterThanOrEqual(70e6);
 });
 
+it("pauses only after a fault with a stated time", () => {
+  const plans = plansOf(tiny({}, "clients: 2\nfaults: [tolerated, { name: timed, pause: n1, at: 300ms, for: 100ms }]"));
+  const quiet = plans.filter(({ hasQuietPhase }) => hasQuietPhase);
+  expect(quiet.length).toBeGreaterThan(0);
+  for (const { faults } of quiet) expect(faults.at(-1)!.atUs).toBeGreaterThan(400_000);
+});
+
 it.each([
+  "faults: [tolerated, { crash: n1, at: 2s, for: 10ms }]",
   "faults: [tolerated, { partition: n1, at: 1s }]",
   "faults: [{ pause: n1, at: 1s, for: 10ms }]",
   "faults: [tolerated]\nstrategy: mixture\nlimits: { unavailable: 3s }",

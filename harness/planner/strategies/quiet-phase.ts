@@ -12,7 +12,7 @@ import { isCrash, type PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { Chance } from "../common/chance.ts";
 import type { PlanContext, Transform } from "../common/context.ts";
-import { groupFaults, withFaults, withoutTolerated } from "../common/groups.ts";
+import { groupFaults, itemOf, withFaults, withoutTolerated } from "../common/groups.ts";
 import { type IdleScale, measureIdleScale } from "../common/idle-scale.ts";
 import { longOutageEvery } from "./long-outage.ts";
 import { avoidIdleSpares } from "./membership/idle-spares.ts";
@@ -57,14 +57,16 @@ export function allowsQuietPhase(context: PlanContext, plan: Plan): boolean {
     return false;
   return (
     listedFaults(context, plan).every(({ forUs }) => forUs !== undefined) &&
+    earliestPauseUs(context, plan) !== undefined &&
     candidatesOf(context, new Chance("quiet faults")).length > 0
   );
 }
 
 /** The plan must allow a quiet phase. The faults that the scenario lists with a time or a moment stay as they are. */
 export function addQuietPhase(context: PlanContext, plan: Plan, scale: IdleScale, chance: Chance): Plan {
-  const timesUs = plan.operations.map(({ atUs }) => atUs).sort((a, b) => a - b);
-  const fromUs = timesUs[Math.max(1, Math.floor((timesUs.length * chance.between(10, 70)) / 100))]!;
+  const timesUs = operationTimesUs(plan);
+  const chosenUs = timesUs[Math.floor((timesUs.length * chance.between(10, 70)) / 100)]!;
+  const fromUs = Math.max(chosenUs, earliestPauseUs(context, plan)!);
   const waitUs = generateWaitUs(scale, chance);
   const pauseUs = Math.ceil((Math.min(maxPauseUs, waitUs / 2) * chance.between(25, 100)) / 100);
   const fault = { ...chooseFault(context, chance), atUs: fromUs + pauseUs };
@@ -75,6 +77,21 @@ export function addQuietPhase(context: PlanContext, plan: Plan, scale: IdleScale
   const operations = plan.operations.map((one) => (one.atUs < fromUs ? one : { ...one, atUs: one.atUs + quietUs }));
   const longer: Plan = { ...plan, operations, healAtUs: plan.healAtUs + quietUs, hasQuietPhase: true };
   return withFaults(longer, [...listedFaults(context, plan), ...earlier, fault]);
+}
+
+function operationTimesUs({ operations }: Plan): number[] {
+  return operations.map(({ atUs }) => atUs).sort((a, b) => a - b);
+}
+
+/**
+ * The time of the first operation that may be postponed, if there is one. A fault with a stated time must be over by then. Otherwise
+ * an operation could move into a fault that the scenario has placed after the workload, or out of one that is meant to meet it.
+ */
+function earliestPauseUs(context: PlanContext, plan: Plan): number | undefined {
+  const repeating = new Set(context.scenario.faults.flatMap(({ id, when }) => ("every" in when ? id : [])));
+  const timed = listedFaults(context, plan).filter(({ id, moment }) => moment === undefined && !repeating.has(itemOf(id)));
+  const endUs = Math.max(0, ...timed.map(({ atUs, forUs = 0 }) => atUs + forUs));
+  return operationTimesUs(plan).find((atUs, i) => i > 0 && atUs >= endUs);
 }
 
 function listedFaults(context: PlanContext, plan: Plan): readonly PlannedFault[] {

@@ -253,7 +253,7 @@ With \`supports: [failover]\`, two runs in three end with [one server gone for g
 \`--strategy reactive\` also searches protocols and other simulated systems under \`tolerated\`.`;
 
 function weightsOf({ weight, weightWithTransactions, weightWithoutCopies }: ProfileEntry): string {
-  if (weight === 0) return "the first seeds, and a few later ones";
+  if (weight === 0) return "only certain seeds";
   const withTransactions = weightWithTransactions === undefined ? "" : `; with transactions ${weightWithTransactions}`;
   const withoutCopies = weightWithoutCopies === undefined ? "" : `; ${weightWithoutCopies} if a write reaches only one server`;
   return `${weight}${withTransactions}${withoutCopies}`;

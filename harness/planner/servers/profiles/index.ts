@@ -47,7 +47,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     build: disruptions,
     weight: 0,
     needs: ["tolerated", "requests", "openLoad", "openEnd"],
-    description: "the [standard disruptions](disruptions.md)",
+    description: "the [standard disruptions](disruptions.md), in the first seeds and a few later ones",
   },
   reactive: {
     build: reactive,
