@@ -5,6 +5,7 @@ import { Anomalies, type ConsistencyResult } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { checkLinearizable } from "../linearizable.ts";
 import type { Model } from "../model.ts";
+import { allowingNullItems } from "../models/containers.ts";
 import { fingerprint } from "../search/fingerprint.ts";
 import { checkTransactions, describeForbidden } from "../transactions/isolation.ts";
 import { type Placed, placed, resultOf } from "./shared.ts";
@@ -13,14 +14,32 @@ const STEPS = 2_000_000;
 /** The search gives up when the states that it remembers have this many characters. */
 const MAX_TEXT = 20_000_000;
 
-/** Registers: one order of all operations, which keeps that of each process, explains every response. */
+const registerOperations: readonly unknown[] = ["read", "write", "cas"];
+
+/** One order of all operations, which keeps that of each process, explains every response. */
 export function checkSequential(history: History, model: Model): ConsistencyResult {
   const found = new Anomalies();
   const happened = placed(history).filter(({ outcome, input }) => outcome === "ok" || (outcome === "info" && input.f !== "read"));
   if (!happened.some(({ outcome }) => outcome === "ok"))
     return resultOf("sequential", found, "the history is inconclusive, because no operation got a response.");
   if (checkLinearizable(happened, model, { steps: STEPS }).verdict === "valid") return resultOf("sequential", found);
-  // As transactions of one step, most violations show as a short cycle.
+  const isRegister = history.every(({ input }) => registerOperations.includes(Object(input).f));
+  const cycles = isRegister ? findCycles(history, model) : undefined;
+  if (cycles !== undefined) return cycles;
+  const stuck = searchOrder(happened, allowingNullItems(model, happened));
+  if (stuck === "too hard") return resultOf("sequential", found, "undecided, because there are too many orderings to try.");
+  if (stuck !== undefined)
+    found.add(
+      "no-order",
+      stuck,
+      () =>
+        "No ordering that preserves the order within each process explains all results. The longest valid prefix ends before these operations.",
+    );
+  return resultOf("sequential", found);
+}
+
+/** With the operations of registers as transactions of one step, most violations show as a short cycle. */
+function findCycles(history: History, model: Model): ConsistencyResult | undefined {
   const transactions = history.map((operation) => {
     const { input, output } = operation as Placed;
     const key = input.key ?? "register";
@@ -36,23 +55,9 @@ export function checkSequential(history: History, model: Model): ConsistencyResu
   });
   const options = { realTime: false, initial: () => model.init };
   const { verdict, anomalies } = checkTransactions(transactions, "rw-register", "strong-session-serializable", options);
-  if (verdict === "invalid")
-    return {
-      consistency: "sequential",
-      verdict,
-      reason: describeForbidden("operations", anomalies, "sequential consistency"),
-      anomalies,
-    };
-  const stuck = searchOrder(happened, model);
-  if (stuck === "too hard") return resultOf("sequential", found, "undecided, because there are too many orderings to try.");
-  if (stuck !== undefined)
-    found.add(
-      "no-order",
-      stuck,
-      () =>
-        "No ordering that preserves the order within each process explains all results. The longest valid prefix ends before these operations.",
-    );
-  return resultOf("sequential", found);
+  if (verdict !== "invalid") return undefined;
+  const reason = describeForbidden("operations", anomalies, "sequential consistency");
+  return { consistency: "sequential", verdict, reason, anomalies };
 }
 
 /** Undefined if there is an order, else the operations at which the longest one ends. */

@@ -128,3 +128,13 @@ it("total-queue does not report a loss of values that a drain without a response
     checkTotalQueue(parse(`0 enqueue 1; 0 enqueue 2; 1 drain - ?; 2 drain - ${last}`)).verdict;
   expect(["[1,2]", "[2]", "[2,3]"].map(verdictAfter)).toEqual(["valid", "unknown", "invalid"]);
 });
+
+it("finds the sequential order of a queue that holds null", () => {
+  // Process 0 must find the queue empty, and leave the null to process 1.
+  const start = "1 enqueue; 1 enqueue 1; 1 dequeue; 1 dequeue - 1; 2 enqueue 2; 0 dequeue";
+  const judge = (text: string) => checkSequential(parse(text), models["fifo-queue"]!).verdict;
+  expect(judge(`${start}; 1 dequeue - 2`)).toBe("valid");
+  expect(judge(`${start}; 1 dequeue - 1`)).toBe("invalid");
+  // Process 0 could find the queue empty at once, but must take the null.
+  expect(judge("0 dequeue; 1 enqueue; 1 enqueue 1; 1 dequeue - 1")).toBe("valid");
+});

@@ -7,6 +7,7 @@ import { maskedCrash } from "../machine/printed.ts";
 import { evidenceOf, failureBehind, isPlatformError } from "../nodejs/fault-errors.ts";
 import { blameLack } from "../nodejs/lacking.ts";
 import { lineOfError } from "../nodejs/places.ts";
+import { isDuringFault, isOwnSignalAbort } from "./aborts.ts";
 import { dispatch, eventClasses } from "./apis/events.ts";
 import { isTransactionAbort } from "./indexeddb/idl.ts";
 import type { MissingApis } from "./missing-apis.ts";
@@ -14,9 +15,6 @@ import type { PageLoad } from "./page-load.ts";
 
 /** The errors that the engine and the web APIs throw. */
 const platformClasses = [TypeError, ReferenceError, RangeError, SyntaxError, URIError, DOMException];
-
-/** The error of a transaction that was aborted during a fault may reach the page this long after its end. */
-const abortDelayUs = 1_000_000;
 
 /** Code that rejects a promise with the event of a failed request means its error. */
 function meaningOf(error: unknown): unknown {
@@ -37,10 +35,9 @@ function describe(error: unknown): string {
 
 /** After a fault, the page's own `throw` may report a failure that it has noticed, such as the status 503. */
 function judge({ machine }: PageLoad, error: unknown, message: string, sourceLine: string | undefined): void {
-  const { ctx, mask, life } = machine;
+  const { ctx, mask } = machine;
   // A request may still wait because of a fault that has long ended, but a transaction depends on nothing outside the browser.
-  const isDuringFault = ctx.sinceFaultUs <= abortDelayUs || ctx.servers.some((id) => id !== ctx.id && life?.isUnavailable(id));
-  const isOwnAbort = isTransactionAbort(error) && !isDuringFault;
+  const isOwnAbort = isTransactionAbort(error) ? !isDuringFault(machine) : isOwnSignalAbort(error);
   const failure = isOwnAbort ? undefined : failureBehind(error);
   const crash = { message, sourceLine, isAccidental: failure === undefined && isPlatformError(error, platformClasses) };
   const event = `a page of ${ctx.role} has an uncaught error:`;

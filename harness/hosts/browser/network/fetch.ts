@@ -6,6 +6,7 @@ import { standingFor } from "../../nodejs/builtins/like.ts";
 import { fetchInFull, type Send } from "../../nodejs/fetch/dispatcher.ts";
 import { makeEncryption } from "../../nodejs/fetch/encryption.ts";
 import { exchange, type Flow, type Head, type Receiver } from "../../nodejs/fetch/exchange.ts";
+import { watchSignal } from "../aborts.ts";
 import type { PageLoad } from "../page-load.ts";
 import { sizeOfBody } from "./body-size.ts";
 import { sendDetached } from "./keepalive.ts";
@@ -111,17 +112,19 @@ export function createFetch(load: PageLoad, builtin: (name: string) => unknown):
   const absolute = (input: unknown): URL | Request => (input instanceof Request ? input : new URL(String(input), load.url));
   let keepaliveBytes = 0;
   const fetch: PageFetch = async (input, init) => {
-    const { credentials, keepalive, redirect } = input instanceof Request ? input : ({} as RequestInit);
+    const { credentials, keepalive, redirect, signal } = input instanceof Request ? input : ({} as RequestInit);
     const options = { credentials, keepalive, redirect, ...init } as RequestInit;
     const bytes = options.keepalive ? sizeOfBody(options.body) : 0;
     if (keepaliveBytes + bytes > keepaliveQuota) throw new TypeError("Failed to fetch");
     keepaliveBytes += bytes;
+    const onError = watchSignal(load.machine, init?.signal ?? signal);
     try {
       const response = await fetchInFull(absolute(input), init, senderFor(options));
       return options.redirect === "manual" && redirectStatuses.includes(response.status)
         ? opaqueRedirect(response)
         : withBrowserErrors(response);
     } catch (error) {
+      onError(error);
       // Libraries know a network error by Chromium's message.
       throw error instanceof TypeError && error.message === "fetch failed" ? networkError("Failed to fetch") : error;
     } finally {

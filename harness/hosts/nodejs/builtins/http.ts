@@ -199,7 +199,7 @@ class ServerResponse extends http.ServerResponse {
   }
   override end(...args: Parameters_): this {
     const proc = processOf(this);
-    recordResponse(this);
+    recordResponse(this, args[0]);
     if (isMutated(proc, "reply")) return this;
     const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
     if (!this.writableEnded && !proc.dead) {

@@ -8,6 +8,7 @@ import { captureStack } from "../../../sim/contract/sites.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import { routeOf } from "../../../text/route.ts";
 import type { AppProcess } from "../app-process.ts";
+import { Routes } from "./routes.ts";
 
 /** How long a run goes on for a request that is still open. It is longer than the usual timeouts of pools and drivers. */
 const patienceUs = 120_000_000;
@@ -30,13 +31,13 @@ interface OpenRequest {
   mayBeLongPoll?: boolean;
 }
 
-let watch: { readonly cluster: Cluster; readonly open: Map<ServerResponse, OpenRequest> } | undefined;
+let watch: { readonly cluster: Cluster; readonly open: Map<ServerResponse, OpenRequest>; readonly routes: Routes } | undefined;
 /** Requests and responses whose closing the app's own code waits for, as a long poll does. */
 const awaitingClose = new WeakSet<object>();
 
 /** Follows the requests of a run until the returned function is called. */
 export function watchRequests(cluster: Cluster): () => void {
-  watch = { cluster, open: new Map() };
+  watch = { cluster, open: new Map(), routes: new Routes() };
   return () => {
     watch = undefined;
   };
@@ -53,8 +54,8 @@ export function noteReceived(proc: AppProcess, response: ServerResponse): void {
   open.set(response, { proc, incarnation, request, client, url, route: routeOf(method, url), receivedAtUs: cluster.nowUs });
 }
 
-export function recordResponse(response: ServerResponse): void {
-  watch?.open.delete(response);
+export function recordResponse(response: ServerResponse, body: unknown): void {
+  if (watch?.open.delete(response) === true) watch.routes.onResponse(body);
 }
 
 /** Called by the method `on` of a request or response. Listeners of packages, such as loggers, say nothing about the handler. */
@@ -114,13 +115,6 @@ function mayBeLongPoll(response: ServerResponse, { request, url }: OpenRequest):
   return awaitingClose.has(response) || awaitingClose.has(request) || (request.method === "GET" && longPollUrl.test(url));
 }
 
-/** The key, the item and the value of an operation differ between seeds, so they are no part of a route. */
-function withoutArguments(route: string, { input }: RecordedOperation): string {
-  const { key, item, value } = Object(input);
-  const segments = [key, item, value].filter((one) => typeof one === "string").map(encodeURIComponent);
-  return route.replace(/(?<=\/)[^/]+/g, (segment) => (segments.includes(segment) ? "*" : segment));
-}
-
 /** The requests for which an operation timed out, and which the same process still holds. Reading a closed one would count as an access. */
 function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
   return [...watch!.open].flatMap(([response, entry]) => {
@@ -143,7 +137,7 @@ function stillOpen(history: readonly RecordedOperation[]): HungRequest[] {
         node: proc.host.id,
         client: entry.client,
         operation: operation.id,
-        route: withoutArguments(entry.route, operation),
+        route: watch!.routes.withoutValues(entry.route, operation.input),
         mayBeLongPoll: entry.mayBeLongPoll ?? mayBeLongPoll(response, entry),
         receivedAtUs,
         waitedUs: patienceUs,
