@@ -99,8 +99,13 @@ export interface PrintedCredential {
 const printedName = /(?<![\w-])([\w-]+)\\?["']?(?:: ?| ?= ?)\\?["']?(?=[^\s"'`\\,;&$*)}\]][^\s"'`\\]{11})/g;
 /** Without quotes, punctuation ends a value, and a call of a function is none. */
 const printedValue = /(?<=["'])[^\s"'`\\]+|(?!\w*\()[^\s"'`\\,;&)}\]]{12,}/y;
-/** The password of a URL, unless a placeholder or a mask has replaced it. */
-const printedPassword = /(:\/\/[^\s:/@"'`]*:)(?![$*{<[])([^\s@/"'`\\]+(?:@[^\s@/?"'`\\,]*)*)@/g;
+/** What follows a colon in a URL but is no password: a placeholder, a mask, or a port with more text after it. */
+const noPassword = String.raw`[*{<[]|\$(?:[{(]|(?:[A-Z\d_]+|[a-z_]+)@)|\d{1,5}[/?,;|]`;
+/** The password of a URL. The user may be a mail address. After a plain user, the password may have a slash, as one in base64 does. */
+const printedPasswords: readonly RegExp[] = [
+  String.raw`(://[^\s:/@"'\x60]*(?:@[\w.-]+)?:)(?!${noPassword})([^\s@/"'\x60\\]+(?:@[^\s@/?"'\x60\\,]*)*)@`,
+  String.raw`(://[\w.-]*:)(?!${noPassword})([\w+]*/[\w+/]*[\w+]=*)@`,
+].map((source) => new RegExp(source, "g"));
 
 /**
  * The credentials in a program's output, such as `stripeKey: 'k3x9q7w2z8v4'`, in order and without overlaps. Output has such names for its data
@@ -115,7 +120,8 @@ export function printedCredentialsIn(text: string): PrintedCredential[] {
     return /[a-z]/i.test(value) && looksGenerated(value) && isCredential(name, value) ? { name, value, at } : [];
   });
   const shaped = [...text.matchAll(shapeInText)].map(({ 0: value, index: at }) => ({ name: "SECRET", value, at }));
-  const passwords = [...text.matchAll(printedPassword)].flatMap(({ 1: start = "", 2: value = "", index }) =>
+  const inUrls = printedPasswords.flatMap((one) => [...text.matchAll(one)]);
+  const passwords = inUrls.flatMap(({ 1: start = "", 2: value = "", index }) =>
     !mayBePassword(value) || isCommonWord(value) || isShort(value) ? [] : { name: "PASSWORD", value, at: index + start.length },
   );
   const found: PrintedCredential[] = [];

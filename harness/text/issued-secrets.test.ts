@@ -36,3 +36,9 @@ it.each(["base64", "base64url", "hex"] as const)("masks a token in a session tha
     expect(stored.length - start.length - end.length).toBeGreaterThanOrEqual(19);
   }
 });
+
+it("keeps a number, such as a fencing token", () => {
+  const issued = new IssuedSecrets();
+  issued.learn('{"fencingToken":"1700000000000123","token":"k3x9q7w2z8v4"}');
+  expect(issued.mask("1700000000000123 k3x9q7w2z8v4")).toBe("1700000000000123 ***");
+});

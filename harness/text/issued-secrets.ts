@@ -36,6 +36,8 @@ export class IssuedSecrets {
     const values = named.flatMap(([, name, text]) => credentialsOf(name!, text!));
     // A service stores a value without the escapes of its cookie.
     for (const word of values.flatMap((value) => value.replace(/%[\da-f]{2}/gi, " ").match(longWord) ?? [])) {
+      // A number, such as a fencing token, is data that a report needs.
+      if (/^\d+$/.test(word)) continue;
       if (this.words.get(word.slice(0, shortest))?.has(word) === true || !looksGenerated(word)) continue;
       for (const spelling of wordEncodings.map((suffix) => encodings[suffix]!(word))) {
         const start = spelling.slice(0, shortest);

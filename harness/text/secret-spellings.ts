@@ -84,14 +84,23 @@ function itemsOf(value: string): string[] {
   return [...new Set(items)].filter((item) => item !== value && isSecret(item));
 }
 
+/** A name such as `shop_e2e_development` or `2024-02-15-preview`: lower-case words, each with at most one small number. */
+const isComposedName = (text: string): boolean =>
+  /[_-]/.test(text) && text.split(/[_-]/).every((word) => /^[a-z]*(?:\d{1,4}[a-z]*)?$/.test(word) && !/[a-z]{16}/.test(word));
+
 /** The long generated words in the path and the query of a URL, such as the key of a webhook. A request has them without the host. */
 export function keysInUrl(value: string): string[] {
   const [, target = ""] = /^[a-z][\w+.-]*:\/\/[^\s/?]*([/?]\S*)$/.exec(value) ?? [];
-  return (target.match(/[\w%+-]{16,}/g) ?? []).filter(looksGenerated);
+  const isKey = (word: string): boolean => looksGenerated(word) && !isComposedName(word);
+  // In a query, a slash may be a character of base64.
+  const inBase64 = target.match(/(?<=[?&][\w.-]+=)[A-Za-z\d+/]{16,}(?==*(?:[&#]|$))/g) ?? [];
+  const words = target.match(/[\w%+-]{16,}/g) ?? [];
+  return [...new Set([...words, ...inBase64.filter((word) => /[A-Z]/.test(word))])].filter(isKey);
 }
 
-/** A key in PEM often has "\n" for its line breaks, in JSON or for the program to replace. */
+/** A key in PEM often has "\n" for its line breaks, in JSON or for the program to replace. It may also be in base64 as a whole. */
 function linesIn(value: string): string[] {
+  if (value.startsWith(btoa("-----BEGIN P").slice(0, 14))) return linesIn(Buffer.from(value, "base64").toString());
   const lines = value.split(value.includes("PRIVATE KEY-----") ? /\n|(?:\\+r)?\\+n/ : "\n");
   return lines.length > 1 ? lines : [];
 }

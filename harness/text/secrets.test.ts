@@ -243,3 +243,28 @@ it("masks the password of a printed URL that it does not know", () => {
   const others = 'pg://postgres:postgres@db pg://a:$DB_PASSWORD@db http://api:3000/@anna {"url":"http://api:3000","to":"a@b"}';
   expect(mask(others)).toBe(others);
 });
+
+it("masks a key in base64 in the query of a URL", () => {
+  const { mask } = new Secrets([{ RUN_URL: "https://partner.example/run?code=Fh5ntuZp/Ce8qrsWkGd4vwzNj==" }]);
+  expect(mask("GET /run?code=Fh5ntuZp/Ce8qrsWkGd4vwzNj==")).toBe("GET /run?code=$RUN_URL==");
+});
+
+it.each(["shop_e2e_development", "oauth2-authorization", "2024-02-15-preview"])("keeps the name %s from a URL", (name) => {
+  const id = "3f2b8c1e-7a4d-4e9b-b6c2-9d1f5a7e3c80";
+  const { mask } = new Secrets([{ SERVICE_URL: `https://partner.example/${name}/${id}` }]);
+  expect(mask(`${name} of ${id}`)).toBe(`${name} of $SERVICE_URL`);
+});
+
+it("masks the lines of a private key that was given in base64", () => {
+  const key = `-----BEGIN PRIVATE KEY-----\n${"Bc3kmpQr".repeat(8)}\n-----END PRIVATE KEY-----\n`;
+  expect(leaksIn(new Secrets([{ JWT_PRIVATE_KEY: btoa(key) }]).mask(key), "Bc3kmpQr")).toEqual([]);
+});
+
+it("tells the password of a printed URL from a port", () => {
+  const { mask } = new Secrets([], { hidesTokens: "always" });
+  expect(mask("smtp://a@b.test:Bc3kmpQr@mail pg://a:Dg7wxyLm/Fh5ntuZp@db amqp://a:$Ce8qrsWk@mq")).toBe(
+    "smtp://a@b.test:***@mail pg://a:***@db amqp://a:***@mq",
+  );
+  const others = "http://api:3000?to=anna@b.test http://api:3000,anna@b.test http://api:3000/users/anna@b.test";
+  expect(mask(others)).toBe(others);
+});
