@@ -360,6 +360,8 @@ describe("the likely cause", () => {
   it("is not guessed for a mistake of the system", () => {
     expect(cause("0>write:1 0<1 0>write:2 0<2 1>read 1<1", "register")).toBe(undefined);
     expect(cause("0>write:1 0<1 1>read 1<9", "register")).toBe(undefined);
+    // A stale read of a sum, which equals a later addition only by chance.
+    expect(cause("0>add:1 0<1 0>add:1 0<1 0>add:1 0<1 1>read 1<2 0>add:2 0<2", "counter")).toBe(undefined);
     // The read is stale. The operation that failed has its value only by chance.
     expect(cause("0>write:1 0<1 1>cas:[2,4] 1! 0>write:4 0<4 0>write:2 0<2 2>read 2<4", "cas-register")).toBe(undefined);
     expect(cause("0>write:1 0<1 1>read 1<1", "register")).toBe(undefined);

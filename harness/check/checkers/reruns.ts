@@ -144,7 +144,7 @@ export interface ScenarioView {
   readonly operations: readonly PlannedOperation[];
   /** Whether the plan is as the workload generated it, and not from a file or from shrinking. */
   readonly isDrawn: boolean;
-  /** Whether that plan has a fault, even one without an effect. Delays that the network may have anyway do not count. */
+  /** Whether that plan has a fault, even one without an effect, or the network may lose or duplicate messages. Delays that the network may have anyway do not count. */
   readonly plansFaults: boolean;
   /** When a fault of the plan first had an effect in this recording; Infinity if none had. Delays that the network may have anyway do not count. */
   firstFaultUs(recording: Recording): number;

@@ -159,12 +159,21 @@ function unwritten(suspect: FileOperation, { written }: Invalid): readonly unkno
   return seenBy(suspect).filter((value) => (written.get(value)?.invoked ?? Infinity) >= suspect.returned);
 }
 
-/** The response shows a value whose first write began only after the response had arrived. */
+/**
+ * The response shows a value whose first write began only after the response had arrived. That is no evidence if some of the earlier
+ * operations give the same response, as with a stale read of the initial value or of a sum.
+ */
 function explainByLaterWrite(suspect: FileOperation, invalid: Invalid): string | undefined {
   const { history, model, written } = invalid;
   const failed = firstWrites(suspect, [...history.failed, ...history.refused], model);
   const [writer] = unwritten(suspect, invalid).flatMap((value) => written.get(value) ?? failed.get(value) ?? []);
   if (writer === undefined || writer.invoked < suspect.returned) return undefined;
+  // A process can have only one open operation.
+  const optional = beforeReturn(suspect, history.operations, model).map((one, process) => ({
+    ...(one === suspect ? one : open(one)),
+    process,
+  }));
+  if (isExplained(optional, model)) return undefined;
   return `${formatOperation(suspect, model)} ended before ${formatOperation(writer, model)} began. ${earlyReadAdvice}`;
 }
 

@@ -98,7 +98,7 @@ export const add: Add = (cli, end) => {
     .addOption(explainOption())
     .addOption(futuresOption())
     .addOption(outOption())
-    .addOption(new Option("--timeline", "also print every event, with a column for each node").conflicts("until"))
+    .addOption(new Option("--timeline", "also print the timeline, with a column for each node").conflicts("until"))
     .addOption(logLevelOption("also print the nodes' log from this level on; run.log uses the same level"))
     .option(
       "--until <moment>",

@@ -44,6 +44,7 @@ const arrivalsAt = (records: readonly TraceRecord[], at: string, { violation }: 
 /** Each sentence, with the records that would contradict it. */
 const claims: readonly (readonly [RegExp, (run: TracedRun, match: RegExpMatchArray) => readonly TraceRecord[]])[] = [
   [/there was no fault/, ({ trace }) => trace.filter((one) => one.kind === "fault" && one.fault !== "bias")],
+  [/there was no fault/, ({ trace }) => trace.filter((one) => one.kind === "send" && one.fate === "lost")],
   [/not found in any message or write/, (run) => [...recordsWith(run, "plain"), ...recordsWith(run, "packed")]],
   [/not found in any readable message or write/, (run) => recordsWith(run, "plain")],
   [/not found in any (?:readable )?message that reached (\w+)/, (run, [, at]) => arrivalsAt(recordsWith(run, "plain"), at!, run)],
@@ -51,7 +52,13 @@ const claims: readonly (readonly [RegExp, (run: TracedRun, match: RegExpMatchArr
 ];
 
 it("states no absence that the trace contradicts", async () => {
-  const faults = ["[]", "[{ pause: any, at: 1.9s, for: 1ms }]", "[{ loss: all, share: 50% }]", "[tolerated]"];
+  const faults = [
+    "[]",
+    "[{ pause: any, at: 1.9s, for: 1ms }]",
+    "[{ loss: all, share: 50% }]",
+    "[tolerated]",
+    "[]\nnetwork: { loss: 30% }",
+  ];
   const counts = claims.map(() => 0);
   for (const [i, list] of faults.entries()) {
     const scenario = `protocol: ./forgetful.mjs\nworkload: { edits: { operations: 3, within: 2s, mix: { add: 1 } } }\nsettle: 2s`;

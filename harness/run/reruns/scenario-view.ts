@@ -6,13 +6,15 @@ import type { Prepared } from "../prepared.ts";
 
 /** `prepared` has the scenario of one seed, and its planted bug. */
 export function scenarioView({ scenario, faults, mutation, documents }: Prepared, plan: Plan): ScenarioView {
+  const { weather } = scenario;
+  const isUnreliable = weather.lossPpm > 0 || weather.duplicatePpm > 0;
   return {
     settings: scenario.workload.settings,
     allow: scenario.allow,
     clients: scenario.clients,
     servers: scenario.servers.filter(({ spare }) => spare !== true),
     operations: plan.operations,
-    plansFaults: plan.faults.some(({ fault }) => faults.get(fault)?.ordinary !== true),
+    plansFaults: isUnreliable || plan.faults.some(({ fault }) => faults.get(fault)?.ordinary !== true),
     firstFaultUs: ({ firstEffectsUs }) =>
       Math.min(
         ...plan.faults.flatMap(({ id, fault }) =>

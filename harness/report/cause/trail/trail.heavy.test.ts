@@ -287,6 +287,28 @@ it("shows the read that found nothing, and the line that called the helper of a 
   expect(told).toMatch(/^server responds to GET \/items from device\d without shyFly: \{items: \[\]\}/m);
 });
 
+it("does not say that a response lacks a short item that it has in another field", async () => {
+  const protocol = `export const protocol = {
+    name: "noted", description: "", transport: "datagram", roles: [{ name: "server", default: 2, min: 2 }], workloads: ["edits"],
+    client: { target: "any", tryMs: 100, timeoutMs: 300, retry: false }, tolerates: () => ({ wiped: 0 }), invariants: [], mutants: [],
+    create(ctx) {
+      const items = [];
+      const next = { put: { type: "ack", note: "ok" }, ack: { type: "get", entry: 1 }, get: { type: "got", item: null, note: "ab" } };
+      return { onMessage(from, { type }) { if (next[type]) ctx.send(from, next[type]); }, onRequest(request) {
+        const { f, item } = request.op;
+        if (f === "add") items.push(item), ctx.send("n2", { type: "put", entry: 1, item });
+        ctx.reply(request, f === "read" ? [...items] : null);
+      } };
+    },
+  };`;
+  const { told } = await tell(
+    (name) => ({ [`${name}.mjs`]: protocol }),
+    (name) => `protocol: ./${name}.mjs\nnodes: [n1, n2]\nclients: { names: [c1] }\nnetwork: { latency: 3ms }
+workload: { edits: { operations: 2, within: 2s } }\nfaults: []\nplan: [{ id: o1, client: c1, at: 1s, f: add, replica: n1, item: ab }]`,
+  );
+  expect(told).toContain("n2 responds to get {entry: 1} from n1: got {note: ab}");
+});
+
 it("quotes the error that only the wrong replica printed", async () => {
   const device = glue(`console.log("starting");
     if (ctx.id === "device2") setTimeout(() => console.error("consumer name already in use"), 50);

@@ -5,7 +5,7 @@ import { groupBy } from "../../../text/group-by.ts";
 import { listWords } from "../../../text/lists.ts";
 import { count, cut, formatData, ms, visible } from "../../words/text.ts";
 import { createdAs } from "../faults/crash.ts";
-import { Bytes, type Carrier } from "./carriers.ts";
+import { asJson, Bytes, type Carrier } from "./carriers.ts";
 import type { EmptyRead } from "./empty-reads.ts";
 import { control } from "./encoded.ts";
 import { isMessage, lastSighting, type Sighting, sinceRemoval, type Trail } from "./index.ts";
@@ -72,7 +72,9 @@ export function emptyReadText({ request, response }: EmptyRead, value: Value): s
   if (request.kind === "statement") return `runs ${contentsText(request)}, which finds nothing`;
   // The name of an HTTP response only repeats its request.
   const result = response.record.kind === "send" && response.record.tcp !== undefined ? contentsText : messageText;
-  return `responds to ${messageText(request)} from ${request.node} without ${formatData(value)}: ${result(response)}`;
+  // A short value is sought only in some fields, and may be in another.
+  const without = tokenPattern(value).test(asJson(response.data)) ? "" : ` without ${formatData(value)}`;
+  return `responds to ${messageText(request)} from ${request.node}${without}: ${result(response)}`;
 }
 
 const placeOf = ({ name, record }: Carrier): string => visible(record.kind === "append" ? createdAs(name) : name);
