@@ -3,8 +3,8 @@
 import { readProjectEnvFiles } from "../hosts/common/env-files.ts";
 import { variableNameFor } from "../text/credential-names.ts";
 import { credentialsAmong, type Variables } from "../text/credentials.ts";
+import { encodings } from "../text/encodings.ts";
 import { mapTexts } from "../text/masked-values.ts";
-import { encodings } from "../text/secret-spellings.ts";
 import { Secrets } from "../text/secrets.ts";
 import { environmentSecrets } from "./output-mask.ts";
 

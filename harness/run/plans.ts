@@ -7,6 +7,7 @@
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { Census, type EventCounts } from "../planner/common/census.ts";
 import type { PlanContext } from "../planner/common/context.ts";
+import type { IdleScale } from "../planner/common/idle-scale.ts";
 import { finalEditsPlanner } from "../planner/final-edits.ts";
 import { mixFaults, type Planner, planner, type UsualStrategy } from "../planner/index.ts";
 import { variedPlan } from "../planner/variations.ts";
@@ -28,6 +29,7 @@ import { abandonable } from "./stoppable.ts";
 /** What planning runs and dry runs have shown: of the scenario, or of each cluster that it generates. */
 export interface DryRuns {
   counts?: EventCounts;
+  idleScale?: IdleScale;
   bySize?: Map<string, DryRuns>;
 }
 
@@ -157,6 +159,7 @@ export class Plans implements SeedPlans {
       orders: system.orders ?? {},
       startUpUs: () => 0,
       counts: () => (this.dryRuns.counts ??= this.countEvents()),
+      idleScale: (measure) => (this.dryRuns.idleScale ??= measure()),
       observe: (seed, plan, observer) => this.observe(prepared, seed, plan, observer),
       observeWithoutBug: (seed, plan, observer, untilUs) =>
         this.observeUntil(withoutPlantedBug(prepared), seed, plan, observer, untilUs),

@@ -46,12 +46,18 @@ const tolerant = {
 
 const ids = base.servers.map(({ id }) => id);
 const app = { ...machines, refuses: () => undefined };
+const stubs = Object.fromEntries(["n1", "n2"].map((id) => [id, { charged: "POST /charges", shipped: "POST /shipments" }]));
 
-/** Together, they accept every key. The last is only tried for faults that need its devices, tabs or services. */
+/** Together, they accept every key. The last two are only tried for faults that need their devices, tabs, services or stubs. */
 const systems = [
   { world: simulated, transport: "datagram" as const },
   { world: app, transport: "stream" as const },
-  { world: { ...app, profileOf: () => "profile1" }, transport: "stream" as const, parts: { devices: ids, hasServices: true } },
+  {
+    world: { ...app, profileOf: () => "profile1" },
+    transport: "stream" as const,
+    parts: { devices: ids, hasServices: true },
+  },
+  { world: { ...app, stubs }, transport: "stream" as const },
 ].map(({ world, transport, parts }) => {
   const catalogue = { ...small, faults, protocols: [{ ...small.protocols[0]!, ...tolerant, world, transport }] };
   return { world, catalogue, cluster: { ...clusterOf(base, catalogue), ...parts } };
@@ -75,6 +81,7 @@ const values: Record<string, unknown[]> = {
   container: ["main", "any"],
   dependents: [["n1"], ["n2"]],
   "service-delay": ["1s", "2s"],
+  effect: ["charged", "shipped"],
   lines: [["a.go:1"], ["a.go:2"]],
 };
 
@@ -124,7 +131,7 @@ describe.each([
     const ignored = new Map<string, string>();
     const effective = new Set<string>();
     for (const system of systems) {
-      if (system === systems.at(-1) && effective.size > 0) break;
+      if (systems.indexOf(system) > 1 && effective.size > 0) break;
       const all = itemsOf(fault, system);
       for (const key of keys) {
         const tried = valuesOf(fault, key, system);

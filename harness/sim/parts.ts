@@ -175,7 +175,6 @@ export function createParts(options: ClusterOptions): ClusterParts {
     hasHandlerNodes: options.localRequests?.hasHandlerNodes === true,
   });
   const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
-  const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs?.() ?? 0);
   const contextDependencies = {
     diskModel: options.diskModel,
     epochMs: options.epochMs ?? defaultEpochMs,
@@ -193,7 +192,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     diskFaults,
     delays,
     steps,
-    isCalm,
+    isCalm: (): boolean => loop.nowUs < (options.firstFaultUs?.() ?? 0),
     calmSinceUs: options.calmSinceUs,
     lives,
     roster: operator,

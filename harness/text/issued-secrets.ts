@@ -1,8 +1,8 @@
 /** Learns the cookies and tokens that a service issues from its HTTP messages, and hides them in any text. */
 
 import { kindOfName } from "./credential-names.ts";
+import { encodings } from "./encodings.ts";
 import { looksGenerated } from "./ordinary-values.ts";
-import { encodings } from "./secret-spellings.ts";
 
 /** A shorter part of a value may be an ordinary word. */
 const shortest = 12;

@@ -14,17 +14,10 @@
 import escapeStringRegexp from "escape-string-regexp";
 import { kindOfName, variableNameFor } from "./credential-names.ts";
 import { printedCredentialsIn, type Variables } from "./credentials.ts";
+import { encodings } from "./encodings.ts";
 import { hasOnlyCommonWords, isCommonWord, isPartOfName, isShort } from "./ordinary-values.ts";
 import { ByteLists } from "./secret-bytes.ts";
-import {
-  credentialsInside,
-  encodings,
-  escapedPattern,
-  longestWhole,
-  partsOf,
-  type SecretPart,
-  shortestPart,
-} from "./secret-spellings.ts";
+import { credentialsInside, escapedPattern, longestWhole, partsOf, type SecretPart, shortestPart } from "./secret-spellings.ts";
 
 export type { Variables };
 

@@ -30,8 +30,10 @@ function checkStubs(value: Target, cluster: Cluster): readonly Problem[] {
   ];
   if (names?.length === 0) return refuse("add such a role, or remove the item");
   const choice = parseTarget(value, amongStubs(cluster));
-  if (typeof choice === "string" || names === undefined) return checkTarget(value, amongStubs(cluster), [word]);
-  return "pool" in choice && choice.pool.every((node) => names.includes(node)) ? [] : refuse(`write ${names.join(" or ")}`);
+  const isStub = (node: string): boolean => names?.includes(node) !== false;
+  if (typeof choice !== "string" && names !== undefined && !("pool" in choice && choice.pool.every(isStub)))
+    return refuse(`write ${names.join(" or ")}`);
+  return checkTarget(value, amongStubs(cluster), [word]);
 }
 
 export const badResponse = nodeFault<typeof word, Options, Rule>({

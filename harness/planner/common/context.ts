@@ -131,6 +131,8 @@ export interface PlanContext {
   readonly orders: Readonly<Record<string, Order>>;
   /** The protocol's handlers and effects. Computed on the first call, from a few planning runs of the correct protocol. */
   counts(): EventCounts;
+  /** Returns the result of `measure`, which is kept like that of `counts`. */
+  idleScale?(measure: () => IdleScale): IdleScale;
   /** Runs a plan under a seed's network, with the code that is under test. */
   observe(seed: number, plan: Plan, observer: Observer): void;
   /** Like `observe`, but without a planted bug, so that runs with and without it get the same plan and can be compared. The run may end at `untilUs`. */
@@ -147,3 +149,11 @@ export type Transform = (plan: Plan, chance: Chance, seed: number) => Plan;
 
 /** Called once per scenario. */
 export type Strategy = (context: PlanContext) => Transform;
+
+/** What it costs to let the system idle. See idle-scale.ts. */
+export interface IdleScale {
+  /** The longest idle time that costs no more than this many runs without faults, in µs. */
+  affordableUs(runs: number): number;
+  /** The times for which nodes have set timers, in µs. A machine shows only the time until its next one. */
+  readonly timersUs: readonly number[];
+}

@@ -6,7 +6,7 @@
 
 import { defaultBudgets, effectKind } from "../../sim/index.ts";
 import { Chance } from "./chance.ts";
-import type { PlanContext } from "./context.ts";
+import type { IdleScale, PlanContext } from "./context.ts";
 
 /** No wait is longer than this. */
 const maxWaitUs = 600_000_000;
@@ -17,17 +17,12 @@ const maxWorkUs = 60_000_000;
 /** Its seed is used for nothing else. It idles for twice as long as its operations take, within these limits. */
 const planningRun = { seed: -3_000, minIdleUs: 2_000_000, maxIdleUs: 10_000_000 };
 
-export interface IdleScale {
-  /** The longest idle time that costs no more than this many runs without faults, in µs. */
-  affordableUs(runs: number): number;
-  /** The times for which nodes have set timers, in µs. A machine shows only the time until its next one. */
-  readonly timersUs: readonly number[];
-}
+export type { IdleScale };
 
 /** Linux servers have been measured by their dry run. Other systems get a planning run without faults. */
 export function measureIdleScale(context: PlanContext): IdleScale {
   const costs = context.measurements?.()?.costs;
-  if (costs === undefined) return measureByRun(context);
+  if (costs === undefined) return context.idleScale?.(() => measureByRun(context)) ?? measureByRun(context);
   return scaleOf({ run: costs.runUs, idleSecond: costs.idleUs, max: maxWorkUs }, [context.counts().longestTimerUs]);
 }
 

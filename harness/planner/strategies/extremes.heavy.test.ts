@@ -58,7 +58,9 @@ describe("a retention time that is no timer", () => {
   const crashes = "faults: [{ crash: any, every: 200ms..400ms, for: 50ms..100ms }]\n";
 
   it("runs out when the scenario allows an outage that long, although all servers crash often", () => {
-    expect(failing(world(forgets, `${crashes}longest-outage: 20s`)).length).toBeGreaterThan(0);
+    const { prepared } = world(forgets, `${crashes}longest-outage: 20s`);
+    const fails = (seed: number): boolean => runOnce(prepared, seed).violation?.check === "never bug";
+    expect(Array.from({ length: 200 }, (_, i) => i + 1).some(fails)).toBe(true);
   });
 
   it("and no outage is longer than the scenario says", () => {

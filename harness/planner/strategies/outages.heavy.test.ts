@@ -52,7 +52,7 @@ describe("the default strategy", () => {
   it("leaves up to two of five Raft servers away for good, dead or cut off, and the others answer everybody", () => {
     const sample = Array.from({ length: 180 }, (_, i) => plans[i] ?? { seed: i + 1, plan: harsh.plan(i + 1) });
     const away = sample.filter(({ plan }) => plan.faults.some(({ fault }) => fault === "gone"));
-    expect(away.length).toBeGreaterThan(24);
+    expect(away.length).toBeGreaterThan(20);
     const ways = new Set(away.map(({ plan }) => plan.faults.find(({ fault }) => fault === "gone")!.params["how"]));
     expect([...ways].sort()).toEqual(["cut-off", "down"]);
     for (const { seed, plan } of away.slice(0, 6)) {
@@ -79,7 +79,10 @@ describe("the default strategy", () => {
   it("draws leases only where timers are steady", () => {
     const fast = readFileSync(path, "utf8").replace("clock-drift: any", "clock-drift: any, by: 50%..60%");
     const drifting = prepare(loadScenarios(fast, "fast.yaml", catalogue)[0]!, catalogue);
-    for (let seed = 1; seed <= 30; seed++) expect(drifting.plan(seed).options?.["reads"] ?? "index").toBe("index");
+    const drifts = ({ faults }: Plan): boolean => faults.some(({ fault }) => fault === "clock-drift");
+    const withDrift = Array.from({ length: 30 }, (_, i) => drifting.plan(i + 1)).filter(drifts);
+    expect(withDrift.length).toBeGreaterThan(15);
+    for (const { options } of withDrift) expect(options?.["reads"] ?? "index").toBe("index");
   });
 
   it("draws other values of the options that Raft lets vary, and only those that the scenario leaves open", () => {

@@ -27,20 +27,12 @@ function attributesOf(values: Readonly<Record<string, string | undefined>>): rea
 }
 
 export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
-  const { trace, history, digest, observed } = run;
+  const { digest, observed } = run;
   const { operations, parents } = causalityOf(run);
   const startUs = BigInt(exportedStartMs(scenario.observe)) * 1_000n;
   const nanos = (us: number): string => String((startUs + BigInt(Math.round(us))) * 1_000n);
   const traceIdOf = traceIdsOf(run);
-  const caused = trace.filter(({ n }) => operations.get(n) !== undefined);
-  const recent = caused.slice(-maxRecords);
-  const begun = new Set(recent.flatMap((record) => (record.kind === "invoke" ? record.op : [])));
-  const kept = new Map(history.filter(({ id }) => begun.has(id)).map((operation) => [operation.id, operation]));
-  const omitted = recent.length < caused.length ? String(history.length - kept.size) : undefined;
-  /** By the number of a send: its first delivery or drop. */
-  const arrivals = new Map<number, TraceRecord>();
-  for (const record of trace.slice((recent[0]?.n ?? 1) - 1))
-    if ((record.kind === "deliver" || record.kind === "drop") && !arrivals.has(record.cause)) arrivals.set(record.cause, record);
+  const { recent, kept, omitted, arrivals } = lastOperationsOf(run, operations);
 
   const spanOf = (record: TraceRecord): Span | undefined => {
     switch (record.kind) {
@@ -103,10 +95,30 @@ export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
   }
   const own = [...byNode].map(([node, spans]) => {
     const role = scenario.servers.find(({ id }) => id === node)?.role ?? "client";
-    const resource = {
-      attributes: attributesOf({ "service.name": role, "service.instance.id": node, "seedquake.omitted_operations": omitted }),
-    };
-    return { resource, scopeSpans: [{ scope: { name: "seedquake" }, spans }] };
+    const attributes = attributesOf({
+      "service.name": role,
+      "service.instance.id": node,
+      "seedquake.omitted_operations": omitted,
+    });
+    return { resource: { attributes }, scopeSpans: [{ scope: { name: "seedquake" }, spans }] };
   });
   return { resourceSpans: [...own, ...(observed?.exports ?? []).flatMap(exportedSpans)] };
+}
+
+/** The last records that operations have caused, the operations that begin among them, and the number of the others if any record is left out. */
+function lastOperationsOf({ trace, history }: ReportedRun["run"], operations: ReturnType<typeof causalityOf>["operations"]) {
+  const caused = trace.filter(({ n }) => operations.get(n) !== undefined);
+  const recent = caused.slice(-maxRecords);
+  const begun = new Set(recent.flatMap((record) => (record.kind === "invoke" ? record.op : [])));
+  const kept = new Map(history.filter(({ id }) => begun.has(id)).map((operation) => [operation.id, operation]));
+  const arrivals = arrivalsOf(trace.slice((recent[0]?.n ?? 1) - 1));
+  return { recent, kept, arrivals, omitted: recent.length < caused.length ? String(history.length - kept.size) : undefined };
+}
+
+/** By the number of a send: its first delivery or drop. */
+function arrivalsOf(records: readonly TraceRecord[]): Map<number, TraceRecord> {
+  const arrivals = new Map<number, TraceRecord>();
+  for (const record of records)
+    if ((record.kind === "deliver" || record.kind === "drop") && !arrivals.has(record.cause)) arrivals.set(record.cause, record);
+  return arrivals;
 }

@@ -228,9 +228,7 @@ export function faultKinds(
     ),
     when(system.hasLocalRequests === true, ...deviceItems(firstRole, percent)),
     { items: pageItems(cluster, percent) },
-    {
-      items: Object.keys(cluster.stubs ?? {}).map((stub) => ({ name: `bad-response-${stub}`, "bad-response": stub, ...outage })),
-    },
+    { items: stubItems(cluster, outage) },
     // The note about what is not tested mentions it only to Linux servers whose members change.
     ...(cluster.membership && (hasCompleteServers || allowsOverlaps) ? [overlappingChanges] : []),
   ];
@@ -323,4 +321,8 @@ function membershipKind(
     isForStores: true,
     undeclared: { name: "membership changes", declaration: needsRole ? "membership: true" : "supports: [membership]" },
   };
+}
+
+function stubItems({ stubs = {} }: Cluster, outage: object): FaultKind["items"] {
+  return Object.keys(stubs).map((stub) => ({ name: `bad-response-${stub}`, "bad-response": stub, ...outage }));
 }

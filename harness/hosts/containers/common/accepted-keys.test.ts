@@ -1,4 +1,4 @@
-/** A key of a compose file or a manifest that is not read is listed as unable to change a result, or is named in it. See also read-keys.heavy.test.ts. */
+/** A key of a compose file or a manifest that is not read is listed as unable to change a result, or is named in it. See also read-keys.slow.test.ts. */
 
 import { describe, expect, it } from "vitest";
 import { z } from "zod";

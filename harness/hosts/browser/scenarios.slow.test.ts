@@ -38,7 +38,7 @@ const editing = (more = {}, settings = {}) => ({
   ...more,
 });
 
-describe("tolerated", () => {
+describe("tolerated", { tags: "gate" }, () => {
   it("does everything to tabs without a declaration, and a correct page passes", async () => {
     const results = await runPages({ page: pageWith(), role: { tabs: 3 }, faults: ["tolerated"], scenario: editing(), seeds: 8 });
     expect(results.map(({ run }) => run.verdict)).not.toContain("invalid");
@@ -66,7 +66,7 @@ describe("tolerated", () => {
   });
 });
 
-describe("edits", () => {
+describe("edits", { tags: "gate" }, () => {
   it("finds what only reopening the tabs shows", async () => {
     const page = `import { runNode } from "seedquake/node";
       const items = [];
@@ -150,7 +150,7 @@ describe("edits", () => {
   });
 });
 
-describe("one-at-a-time", () => {
+describe("one-at-a-time", { tags: "gate" }, () => {
   const leading = (options: string): string => `import { runNode } from "seedquake/node";
     let isLeader = false;
     navigator.locks.request("leader", ${options}, (lock) => (isLeader = lock !== null) && new Promise(() => {}));
@@ -199,7 +199,7 @@ describe("one-at-a-time", () => {
   });
 });
 
-describe("a report", () => {
+describe("a report", { tags: "gate" }, () => {
   const setUp = `const channel = new BroadcastChannel("c");
     navigator.locks.request("l", () => {});
     add = (item) => { channel.postMessage(item); addEventListener("pagehide", () => store().put(1, item)); };`;
@@ -275,7 +275,7 @@ describe("a report", () => {
     const cause = causeOf(run, edits)!;
     const marks = cause.steps.flatMap((step) => (step.weight === "fact" ? (step.marks ?? []) : []));
     expect(marks).toEqual([
-      { site: expect.stringMatching(/page\.js:8/), says: expect.stringContaining(`put "${run.violation!.data!["item"]}"`) },
+      { site: expect.stringMatching(/page\.js:9/), says: expect.stringContaining(`put "${run.violation!.data!["item"]}"`) },
     ]);
     const stepsOf = (...tabs: string[]) => tabs.map((who) => ({ ...cause.steps[0]!, who }));
     expect(profilesSentence(run, stepsOf("tab4", "tab1", "tab3"))).toBe("tab3 and tab4 are tabs of profile2.");
@@ -329,7 +329,7 @@ describe("a replica that never comes to rest", () => {
   });
 });
 
-it("only an app with a page loads the browser's code", () => {
+it("only an app with a page loads the browser's code", { tags: "gate" }, () => {
   const harness = join(import.meta.dirname, "../..");
   const importersOf = (pattern: string): string[] =>
     globSync("**/*.ts", { cwd: harness, ignore: ["**/*.test.ts", "**/testing/**", "dev/**", "hosts/browser/**"] }).filter(
