@@ -7,7 +7,9 @@ import type { AsyncResource } from "node:async_hooks";
 import { effectKind } from "../contract/effects.ts";
 import { type RealCall, SimulatedHandle } from "../contract/guards.ts";
 import { userSite } from "../contract/sites.ts";
+import { mix } from "../core/chance.ts";
 import { Wakeup } from "../node/wakeups.ts";
+import { earlyByUs } from "./early.ts";
 import type { Incarnation } from "./incarnation.ts";
 
 /** Node replaces a longer delay with 1 ms, as it does a shorter one than that. */
@@ -138,7 +140,8 @@ export class AmbientTimers {
       this.immediateUs = Math.max(this.immediateUs, loop.nowUs + (handler.subject === wakeup.name ? turnUs : 0));
       wakeup.endsUs = this.immediateUs;
     }
-    const dueElapsedUs = delayMs === undefined ? 0 : clockFaults.readElapsed(node) + delayMs * 1000;
+    const askedUs = delayMs === undefined ? undefined : clockFaults.readElapsed(node) + delayMs * 1000;
+    const dueElapsedUs = askedUs === undefined ? 0 : askedUs - earlyByUs(mix(deps.random.roots.nodes, node.key), askedUs);
     this.pending.set(wakeup.key, timer);
     this.incarnation.record(() => {
       context.check(wakeup.name);

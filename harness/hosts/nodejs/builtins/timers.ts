@@ -1,6 +1,7 @@
 /** Implements node:timers, node:timers/promises and the global timer functions on the machine's simulated monotonic clock. */
 
 import { promisify } from "node:util";
+import { earlyByUs } from "../../../sim/ambient/early.ts";
 import type { Task } from "../../machine/loop.ts";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
@@ -15,6 +16,16 @@ const freeImmediates = 5_000;
 function delay(ms: unknown): number {
   const whole = Math.trunc(Number(ms));
   return whole >= 1 && whole <= longest ? whole : 1;
+}
+
+/**
+ * How much earlier than after `ms` a timer runs. A client is not under test, and the instruments of the workload `api` know a timer by its
+ * delay, so their timers are exact.
+ */
+function earlyByMs({ host, pid }: AppProcess, ms: number): number {
+  if (ms === 0 || host.isClient || host.instruments !== undefined) return 0;
+  // Slightly less than all of it, so that rounding cannot swap two timers that would be due at the same time.
+  return earlyByUs(pid, Math.round((host.elapsed() + ms) * 1_000)) * 0.000_999;
 }
 
 /** Timers by their numbers, and the last number given. */
@@ -44,7 +55,7 @@ class Timeout {
 
   private set(): void {
     this.task = this.proc.schedule(
-      this.ms,
+      this.ms - earlyByMs(this.proc, this.ms),
       () => {
         this.task = undefined;
         if (this.repeats) this.set();
