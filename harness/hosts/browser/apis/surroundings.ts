@@ -27,8 +27,8 @@ export function createDocument(load: PageLoad, missing: MissingApis, window: obj
     hidden: { get: () => load.isHidden, configurable: true },
     visibilityState: { get: () => (load.isHidden ? "hidden" : "visible"), configurable: true },
     cookie: {
-      get: () => profile.cookies.textFor(url, app.host.now(), "visible"),
-      set: (field: unknown) => profile.cookies.add(url, [String(field)], app.host.now()),
+      get: () => profile.cookies.textFor(url, app.host.now(), "script"),
+      set: (field: unknown) => profile.cookies.add(url, [String(field)], app.host.now(), "script"),
     },
   });
   const members = { hasFocus: () => !load.isHidden, defaultView: window, location, URL: url.href, baseURI: url.href };

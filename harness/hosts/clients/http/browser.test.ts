@@ -47,8 +47,36 @@ it("takes the fields of the form that has the given ones", () => {
       <textarea name=text>\nhi</textarea><button type=button name=no>x</button><input type=submit name=commit value=Add></form>
     <input type=hidden form=add name=outside value=1>`;
   const sent = (html: string) => extrasIn(html, "/items", "/items", ["name"]).fields.map((pair) => pair.join("="));
-  expect(sent(page).join()).toBe("size=1 & 2,tag[]=a,tag[]=b,public=on,kind=k,first=x,text=hi,outside=1,commit=Add");
+  expect(sent(page).join()).toBe("name=,note=,size=1 & 2,tag[]=a,tag[]=b,public=on,kind=k,first=x,text=hi,outside=1,commit=Add");
   expect(sent(page.split("<form method=POST")[0]!)).toEqual([]);
+});
+
+it("chooses a form by the query of its action, and by the attributes of its buttons", () => {
+  const page = `<form method=post action="?/rename"><input name=title required><input type=hidden name=id value=7></form>
+    <form method=post action="?/create"><input name=title required><input type=hidden name=list value=1>
+      <button name=op value=save></button><button name=draft value=1></button><button name=copy formaction=/copies></button></form>`;
+  const sent = (target: string, ...given: string[]) => extrasIn(page, "/items", target, ["title", ...given]).fields.join(" ");
+  expect(sent("/items?/rename")).toBe("id,7");
+  expect(sent("/items?/create")).toBe("list,1 op,save");
+  expect(sent("/items?/create", "draft")).toBe("list,1 draft,1");
+  expect(sent("/copies")).toBe("list,1 copy,");
+});
+
+it("sends a multipart form that Node.js can parse", async () => {
+  const page = '<form method=post enctype="multipart/form-data"><input name=name><input type=file name=photo></form>';
+  const { operate, seen } = await start(form, (_, response) => response.end(page));
+  await operate({ f: "submit", job: 1 });
+  const { body, headers } = seen.at(-1)!;
+  const data = await new Response(body, { headers: { "content-type": headers["content-type"]! } }).formData();
+  expect([[...data.keys()], data.get("name")]).toEqual([["photo", "name"], "sq0000001x"]);
+  expect(body).toContain('name="photo"; filename=""');
+});
+
+it("keeps a script away from cookies with HttpOnly, and takes its text as it is", () => {
+  const jar = new CookieJar();
+  jar.add(["id=1; HttpOnly"], "/", 0);
+  jar.add(["id=2", "id=; Max-Age=0", "own=1; HttpOnly", "city=Málaga", `big=${"x".repeat(4_094)}`], "/", 0, "script");
+  expect([jar.pairsFor("/", 0).join(" "), jar.pairsFor("/", 0, "script").join(" ")]).toEqual(["id,1 city,Málaga", "city,Málaga"]);
 });
 
 it.each([

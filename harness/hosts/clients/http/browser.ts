@@ -3,7 +3,7 @@
 import type { Step, Target } from "../target.ts";
 import type { Exchange } from "./agent.ts";
 import { CookieJar, withoutQuery } from "./cookies.ts";
-import { type Extras, extrasIn, tokenHeadersOf } from "./forms.ts";
+import { type Extras, encodeForm, extrasIn, tokenHeadersOf } from "./forms.ts";
 import { isMove } from "./moves.ts";
 import { redirectTargetOf } from "./redirects.ts";
 import { type Request, requestOf } from "./request.ts";
@@ -29,11 +29,11 @@ export function getOf(path: string, of?: Step): Step {
   return { method: "GET", path, headers: {}, namesValue: false, ...(of?.isNavigation && { isNavigation: true }) };
 }
 
-function contentOf({ form, body, isJson }: Step, { fields }: Extras): { body: string; headers: Record<string, string> } {
+function contentOf({ form, body, isJson }: Step, { fields, files }: Extras): { body: string; headers: Record<string, string> } {
   if (form === undefined) return { body: body ?? "", headers: isJson ? { "Content-Type": "application/json" } : {} };
   const others = fields.filter(([name]) => !Object.hasOwn(form, name));
-  const text = new URLSearchParams([...others, ...Object.entries(form)] as [string, string][]).toString();
-  return { body: text, headers: { "Content-Type": "application/x-www-form-urlencoded" } };
+  const encoded = encodeForm([...others, ...Object.entries(form)], files);
+  return { body: encoded.body, headers: { "Content-Type": encoded.type } };
 }
 
 export class Browser {

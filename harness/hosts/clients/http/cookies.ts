@@ -13,24 +13,33 @@ function isBelow(path: string, { path: own }: Cookie): boolean {
 /** Fields are read as Latin-1, and requests are written as UTF-8, so raw UTF-8 would be encoded twice. */
 const asUtf8 = (field: string): string => Buffer.from(field, "latin1").toString();
 
+/** Browsers ignore a cookie whose name and value have more bytes. */
+const maxCookieBytes = 4_096;
+
+/** A script can neither read, create nor replace a cookie with HttpOnly. */
+export type CookieUser = "http" | "script";
+
 /** It ignores Domain and Secure, because the public name and TLS often belong to a proxy that is not simulated. */
 export class CookieJar {
   private readonly cookies = new Map<string, Cookie>();
 
-  /** Takes the Set-Cookie fields of the response to a request for `target`. */
-  add(fields: readonly string[], target: string, nowMs: number): void {
+  /** Takes the Set-Cookie fields of the response to a request for `target`, or the texts that a script at `target` assigns. */
+  add(fields: readonly string[], target: string, nowMs: number, user: CookieUser = "http"): void {
     for (const field of fields) {
-      const cookie = parseCookie(asUtf8(field), nowMs);
-      if (cookie === undefined) continue;
+      const cookie = parseCookie(user === "http" ? asUtf8(field) : field, nowMs);
+      if (cookie === undefined || Buffer.byteLength(cookie.name + cookie.value) > maxCookieBytes) continue;
       const path = cookie.path ?? (withoutQuery(target).replace(/\/[^/]*$/, "") || "/");
-      this.cookies.set(`${cookie.name};${path}`, { ...cookie, path });
+      const key = `${cookie.name};${path}`;
+      const isProtected = [cookie, this.cookies.get(key)].some((one) => one?.isHttpOnly === true && one.expiresAtMs > nowMs);
+      if (user === "http" || !isProtected) this.cookies.set(key, { ...cookie, path });
     }
   }
 
-  /** Returns the names and values for a request, those with the longest path first. */
-  pairsFor(target: string, nowMs: number): [name: string, value: string][] {
+  /** Returns the names and values for a request or a script, those with the longest path first. */
+  pairsFor(target: string, nowMs: number, user: CookieUser = "http"): [name: string, value: string][] {
     return [...this.cookies.values()]
       .filter((cookie) => cookie.expiresAtMs > nowMs && isBelow(withoutQuery(target), cookie))
+      .filter(({ isHttpOnly }) => user === "http" || !isHttpOnly)
       .sort((a, b) => b.path.length - a.path.length)
       .map(({ name, value }) => [name, value]);
   }

@@ -3,7 +3,7 @@
 import { type DefaultTreeAdapterMap, type DefaultTreeAdapterTypes, defaultTreeAdapter, Parser } from "parse5";
 
 export type Field = readonly [name: string, value: string];
-type Attributes = Readonly<Record<string, string | undefined>>;
+export type Attributes = Readonly<Record<string, string | undefined>>;
 
 type Element = DefaultTreeAdapterTypes.Element;
 
@@ -21,10 +21,10 @@ export interface Form {
   /** These are the names of all its controls, including those that send nothing. */
   readonly names: Set<string>;
   readonly fields: Field[];
-  /** These are the last values of its hidden inputs. */
-  readonly hidden: Map<string, string>;
-  /** It has an entry for each submit button, which is undefined if that has no name. */
-  readonly buttons: (Field | undefined)[];
+  /** These are the names of its file inputs. Each has an empty field. */
+  readonly files: Set<string>;
+  /** These are the attributes of its submit buttons. */
+  readonly buttons: Attributes[];
 }
 
 function ancestorsOf(element: Element): object[] {
@@ -63,27 +63,27 @@ function typeOf({ name, attributes }: Tag): string {
   return attributes["type"]?.toLowerCase() ?? (name === "button" ? "submit" : "text");
 }
 
-/** An empty field that a person would fill in is left out, since a service may require it only if it is sent. */
 function valuesOf(control: Tag, tags: readonly Tag[]): string[] {
   const { name, attributes } = control;
   const { value } = attributes;
-  if (name === "select") return selectedIn(control, tags).filter(Boolean);
-  if (name === "textarea") return [textOf(control).replaceAll("\n", "\r\n")].filter(Boolean);
+  if (name === "select") return selectedIn(control, tags);
+  if (name === "textarea") return [textOf(control).replaceAll("\n", "\r\n")];
   if (name !== "input") return [];
   const type = typeOf(control);
   if (type === "checkbox" || type === "radio") return "checked" in attributes ? [value ?? "on"] : [];
-  if (type === "hidden") return [value ?? ""];
-  return value && !["submit", "button", "reset", "image", "file"].includes(type) ? [value] : [];
+  if (type === "file") return [""];
+  return ["submit", "button", "reset", "image"].includes(type) ? [] : [value ?? ""];
 }
 
 function addControl(form: Form, control: Tag, tags: readonly Tag[], isInDisabledSet: boolean): void {
-  const { name, value = "", disabled } = control.attributes;
+  const { name, disabled, required } = control.attributes;
   if (name) form.names.add(name);
-  if (name && typeOf(control) === "hidden") form.hidden.set(name, value);
   if (disabled !== undefined || isInDisabledSet) return;
-  if (["input", "button"].includes(control.name) && typeOf(control) === "submit")
-    form.buttons.push(name ? [name, value] : undefined);
-  if (name) for (const one of valuesOf(control, tags)) form.fields.push([name, one]);
+  if (["input", "button"].includes(control.name) && typeOf(control) === "submit") form.buttons.push(control.attributes);
+  if (!name) return;
+  if (typeOf(control) === "file") form.files.add(name);
+  // A browser sends no form with an empty `required` field. A service may check such a field only if it is sent, so it is left out.
+  for (const one of valuesOf(control, tags)) if (one !== "" || required === undefined) form.fields.push([name, one]);
 }
 
 /** A control belongs to the form that its attribute `form` names, or else to the one around it. */
@@ -92,7 +92,7 @@ export function formsIn(tags: readonly Tag[]): Form[] {
   return tags
     .filter(({ name }) => name === "form")
     .map(({ attributes, element }) => {
-      const form: Form = { attributes, names: new Set(), fields: [], hidden: new Map(), buttons: [] };
+      const form: Form = { attributes, names: new Set(), fields: [], files: new Set(), buttons: [] };
       const isOwn = (one: Tag): boolean =>
         "form" in one.attributes ? one.attributes["form"] === attributes["id"] : one.openForm === element;
       for (const control of tags.filter(isOwn)) {
