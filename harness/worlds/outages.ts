@@ -38,8 +38,15 @@ export function firstEffects(
  * may wait as long as its attempts have failed, or twice as long with jitter or a factor of 3.
  * The time depends on the heal, so that it shrinks with the plan.
  */
-export function withSettleOf(scenario: Scenario, { longOutage, healAtUs }: Plan): Scenario {
-  if (longOutage === undefined) return scenario;
-  const extraSeconds = Math.ceil((2 * healAtUs + longOutage.timerUs) / 1_000_000);
-  return { ...scenario, settleUs: scenario.settleUs + extraSeconds * 1_000_000 };
+export function withSettleOf(scenario: Scenario, plan: Plan): Scenario {
+  return plan.longOutage === undefined ? scenario : { ...scenario, settleUs: scenario.settleUs + extraSettleUs(plan) };
+}
+
+/** Undoes `withSettleOf`. */
+export function withoutSettleOf(scenario: Scenario, plan: Plan): Scenario {
+  return plan.longOutage === undefined ? scenario : { ...scenario, settleUs: scenario.settleUs - extraSettleUs(plan) };
+}
+
+function extraSettleUs({ longOutage, healAtUs }: Plan): number {
+  return Math.ceil((2 * healAtUs + longOutage!.timerUs) / 1_000_000) * 1_000_000;
 }

@@ -1,6 +1,6 @@
 /** What leaves the simulation is named, and what cannot run in it is refused; the machine's own network and files are never touched. */
 
-import { AsyncResource } from "node:async_hooks";
+import { AsyncResource, createHook } from "node:async_hooks";
 import type * as childProcess from "node:child_process";
 import type * as crypto from "node:crypto";
 import type * as fs from "node:fs";
@@ -13,6 +13,7 @@ import type * as paths from "node:path";
 import { join } from "node:path";
 import realProcess from "node:process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { watchEscapes } from "./escapes.ts";
 import { type Around, host } from "./testing/hosted.ts";
 
 /** Kept from before any program runs, as a careless library does it. */
@@ -171,3 +172,35 @@ describe("the machine", () => {
 function error(emitter: NodeJS.EventEmitter): Promise<unknown> {
   return new Promise((resolve) => emitter.on("error", (failure) => resolve(failure.code)));
 }
+
+describe("the watch for escapes", () => {
+  /** Node marks each promise that it follows with symbols. */
+  const followsPromises = () => Object.getOwnPropertySymbols(Promise.resolve()).length > 0;
+
+  it("makes Node follow promises only for another hook", () => {
+    const other = createHook({ init() {} });
+    const seen = [];
+    for (const enablesOther of ["never", "before", "after"]) {
+      if (enablesOther === "before") other.enable();
+      const stop = watchEscapes(() => undefined);
+      if (enablesOther === "after") other.enable();
+      seen.push(followsPromises());
+      stop();
+      other.disable();
+    }
+    expect(seen).toEqual([false, true, true]);
+  });
+});
+
+it("keeps the shared classes of sockets and agents for a program that only loads node:tls and node:https", async () => {
+  const lines = await says(({ require }) => {
+    const [{ connect }, { globalAgent }] = [require<typeof net>("node:net"), require<typeof http>("node:http")];
+    const classes = () => [connect(1).on("error", () => {}).constructor, globalAgent.constructor];
+    const before = classes();
+    const [tls, https] = ["node:tls", "node:https"].map((name) => require<Record<string, unknown>>(name));
+    const loaded = classes();
+    void [tls!["TLSSocket"], https!["Agent"]];
+    return [loaded, classes()].map((now) => now.map((one, i) => one === before[i])).join(" ");
+  });
+  expect(lines).toEqual(["true,true false,false"]);
+});

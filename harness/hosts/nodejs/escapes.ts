@@ -4,7 +4,8 @@
  * it.
  */
 
-import { AsyncResource, createHook } from "node:async_hooks";
+import { type AsyncHook, AsyncResource, createHook } from "node:async_hooks";
+import { promiseHooks } from "node:v8";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { AppProcess } from "./app-process.ts";
 import { lineNow } from "./places.ts";
@@ -68,6 +69,28 @@ export function watchEscapes(running: () => AppProcess | undefined): () => void 
       const proc = running();
       if (proc !== undefined && !proc.dead) proc.host.escaped(new EscapeError(type, lineNow() ?? proc.origin));
     },
-  }).enable();
+  });
+  enableWithoutPromises(hook);
   return () => void hook.disable();
+}
+
+/**
+ * Any enabled hook makes Node call three functions for each promise. Node 20 and 22 have no option against that, so Node is kept from
+ * installing them. A hook that needs them, such as that of an AsyncLocalStorage, keeps them or installs them again.
+ */
+function enableWithoutPromises(hook: AsyncHook): void {
+  const install = promiseHooks.createHook;
+  let areNeeded = false;
+  try {
+    promiseHooks.createHook = (callbacks) => {
+      areNeeded ||= callbacks.init !== undefined;
+      return areNeeded ? install(callbacks) : () => {};
+    };
+    // An empty hook shows what the hooks that are already enabled need.
+    createHook({}).enable().disable();
+    if (!areNeeded) promiseHooks.createHook = () => () => {};
+    hook.enable();
+  } finally {
+    promiseHooks.createHook = install;
+  }
 }

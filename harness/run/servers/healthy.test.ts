@@ -7,7 +7,9 @@ import { workloads } from "../../workloads/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { prepare } from "../prepare.ts";
 import { type Prepared, withoutLemmas } from "../prepared.ts";
-import { healthyOf, rememberHealthy } from "./healthy.ts";
+import { record } from "../simulate.ts";
+import { healthyOf, measuredSeed, rememberHealthy } from "./healthy.ts";
+import { servers } from "./kind.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const text = `
@@ -49,4 +51,22 @@ it("keeps the description of a dry run only if that has started as its own run w
   expect(describe({})).toBe(1);
   rememberHealthy(of({ settleUs: 1 }), { groups: {}, roles: {}, startUs: 99 });
   expect(describe({ settleUs: 1 })).toBe(99);
+});
+
+it("describes the system once for plans with and without a long outage", () => {
+  const { of } = variants();
+  const settles: number[] = [];
+  const prepared = of({});
+  Object.assign(prepared.world, {
+    policy: { ...prepared.world.policy, describes: "always" },
+    run(setup: Prepared, _plan: unknown, seed: number) {
+      if (seed === measuredSeed) settles.push(setup.scenario.settleUs);
+      return {};
+    },
+  });
+  for (const longOutage of [{ timerUs: 5_000_000 }, undefined, { timerUs: 9_000_000 }]) {
+    const plan = { operations: [], faults: [], healAtUs: 1_000_000, ...(longOutage && { longOutage }) };
+    record({ ...prepared, kind: servers }, 7, { plan });
+  }
+  expect(settles).toEqual([scenario.settleUs]);
 });

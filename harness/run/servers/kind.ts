@@ -6,6 +6,7 @@ import { servicesOf } from "../../check/servers/disruptions.ts";
 import { directorOf } from "../../planner/servers/reactive/director.ts";
 import { isAmong } from "../../sim/model/finding-id.ts";
 import { reactiveDriver } from "../../worlds/drivers/reactive.ts";
+import { withoutSettleOf } from "../../worlds/outages.ts";
 import { endsWhenReady, makesDescription, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { RegularLink } from "../../worlds/servers/services.ts";
@@ -82,7 +83,9 @@ function setUp(prepared: Prepared, plan: Plan, seed: number, given: WorldOptions
     !makesDescription(purpose) &&
     !endsWhenReady(purpose) &&
     given.driver?.isScripted !== true;
-  const setup = isCompared ? { ...prepared, healthy: healthyOf(prepared, record) } : prepared;
+  // A system without faults needs no extra time to recover from a long outage, so all plans share its description.
+  const described = { ...prepared, scenario: withoutSettleOf(prepared.scenario, plan) };
+  const setup = isCompared ? { ...prepared, healthy: healthyOf(described, record) } : prepared;
   // A script chooses the operations itself, so it leaves nothing to the search.
   const search = (given.driver ?? prepared.workload.script) === undefined ? plan.reactive : undefined;
   const options = {

@@ -13,7 +13,7 @@ import type { AppProcess } from "../app-process.ts";
 import { type ConnectOptions, Connector } from "../tls/connector.ts";
 import { TlsSocket } from "../tls/socket.ts";
 import type { HttpModule } from "./http.ts";
-import { callable, like } from "./like.ts";
+import { callable, like, withLazy } from "./like.ts";
 import { type NetModule, Socket as NetSocket, readArguments, socketError } from "./net.ts";
 import { endRun } from "./refused.ts";
 
@@ -97,7 +97,6 @@ function checkPeerLater(proc: AppProcess, socket: Socket, options: Options = {})
 }
 
 export function makeTls(proc: AppProcess, net: NetModule, files: () => unknown): TlsModule {
-  const PlainSocket = net.module["Socket"] as new (options?: object) => Socket;
   const PlainServer = net.module["Server"] as new (options?: object) => EventEmitter;
   const connector = new Connector(proc, files as () => typeof fs);
 
@@ -125,6 +124,35 @@ export function makeTls(proc: AppProcess, net: NetModule, files: () => unknown):
     return socket;
   };
 
+  class Server extends PlainServer {
+    constructor(options?: object | Listener, listener = options) {
+      super(typeof options === "object" ? options : {});
+      serveSecurely(this);
+      if (typeof listener === "function") this.on("secureConnection", listener as Listener);
+    }
+  }
+
+  const module = like(tls, {
+    connect,
+    Server: callable(Server),
+    createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,
+    createSecureContext: (options?: Options) => connector.createSecureContext(options),
+    // The peer of a plain connection has an empty certificate.
+    checkServerIdentity: (name: string, certificate?: tls.PeerCertificate) =>
+      certificate?.raw === undefined ? undefined : tls.checkServerIdentity(name, certificate),
+    // The real ones read the machine's certificates, and change them for the whole thread.
+    getCACertificates: () => [],
+    setDefaultCACertificates(certificates: Options["ca"]) {
+      connector.defaultAuthorities = certificates;
+    },
+  });
+  // Most packages load this module and never use the class, which would give all sockets of the process a class of their own.
+  withLazy(module, { TLSSocket: () => makeSocketClass(proc, net, connector) });
+  return { module, connect, encrypts: (options) => encrypts(proc, options) };
+}
+
+function makeSocketClass(proc: AppProcess, net: NetModule, connector: Connector): unknown {
+  const PlainSocket = net.module["Socket"] as new (options?: object) => Socket;
   /** Given a connection that stays plain, it returns that one. got gives it another stream when it is loaded, only to look at the handle. */
   function TLSSocket(socket?: Socket, options?: Options): Socket {
     if (!(socket instanceof PlainSocket))
@@ -140,37 +168,12 @@ export function makeTls(proc: AppProcess, net: NetModule, files: () => unknown):
   Object.defineProperty(TLSSocket, Symbol.hasInstance, {
     value: (one: unknown) => one instanceof TlsSocket || (one instanceof PlainSocket && "encrypted" in one),
   });
-
-  class Server extends PlainServer {
-    constructor(options?: object | Listener, listener = options) {
-      super(typeof options === "object" ? options : {});
-      serveSecurely(this);
-      if (typeof listener === "function") this.on("secureConnection", listener as Listener);
-    }
-  }
-
-  const module = like(tls, {
-    connect,
-    TLSSocket,
-    Server: callable(Server),
-    createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,
-    createSecureContext: (options?: Options) => connector.createSecureContext(options),
-    // The peer of a plain connection has an empty certificate.
-    checkServerIdentity: (name: string, certificate?: tls.PeerCertificate) =>
-      certificate?.raw === undefined ? undefined : tls.checkServerIdentity(name, certificate),
-    // The real ones read the machine's certificates, and change them for the whole thread.
-    getCACertificates: () => [],
-    setDefaultCACertificates(certificates: Options["ca"]) {
-      connector.defaultAuthorities = certificates;
-    },
-  });
-  return { module, connect, encrypts: (options) => encrypts(proc, options) };
+  return TLSSocket;
 }
 
-export function makeHttps(plain: HttpModule, { connect, encrypts: isEncrypted }: TlsModule): Record<string, unknown> {
-  const { Agent: PlainAgent, Server: PlainServer } = plain.module as unknown as typeof http;
-
-  class Agent extends PlainAgent {
+function makeAgentClass(plain: HttpModule, { connect, encrypts: isEncrypted }: TlsModule): typeof http.Agent {
+  const PlainAgent = plain.module["Agent"] as typeof http.Agent;
+  return class Agent extends PlainAgent {
     constructor(options?: http.AgentOptions) {
       super(options);
       Object.assign(this, { defaultPort: 443, protocol: "https:" });
@@ -182,7 +185,11 @@ export function makeHttps(plain: HttpModule, { connect, encrypts: isEncrypted }:
     override getName(options: http.ClientRequestArgs = {}): string {
       return isEncrypted(options as Options) ? https.Agent.prototype.getName.call(this, options) : super.getName(options);
     }
-  }
+  };
+}
+
+export function makeHttps(plain: HttpModule, tlsModule: TlsModule): Record<string, unknown> {
+  const PlainServer = plain.module["Server"] as typeof http.Server;
 
   class Server extends PlainServer {
     constructor(...args: []) {
@@ -195,12 +202,15 @@ export function makeHttps(plain: HttpModule, { connect, encrypts: isEncrypted }:
 
   const request = (...args: unknown[]): http.ClientRequest => plain.requestWith(module["globalAgent"], args);
   const module: Record<string, unknown> = {
-    Agent: callable(Agent),
     Server: callable(Server),
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,
     request,
     get: (...args: unknown[]) => request(...args).end(),
-    globalAgent: new Agent({ keepAlive: true, scheduling: "lifo", timeout: 5_000 }),
   };
-  return module;
+  let Agent: typeof http.Agent | undefined;
+  const agentClass = (): typeof http.Agent => (Agent ??= makeAgentClass(plain, tlsModule));
+  return withLazy(module, {
+    Agent: () => callable(agentClass()),
+    globalAgent: () => new (agentClass())({ keepAlive: true, scheduling: "lifo", timeout: 5_000 }),
+  });
 }
