@@ -1,4 +1,4 @@
-/** The pages with tables of disruptions, made from data so that they need no server. */
+/** The pages with tables of disruptions or steps, made from data so that they need no server. */
 
 import type { Campaign } from "../../../campaign/campaign.ts";
 import { rowWith, searchWith } from "../../../campaign/testing/store.ts";
@@ -55,10 +55,15 @@ export function disruptionPages(parts: PageParts): Record<string, string> {
     .slice(0, 2)
     .map(({ id }) => id);
   const failure = reportedRun(scenario, { ...run, story: "servers", lostWrites });
+  const stepFaults = [
+    { step: "submit", runs: { "kill after": 2 } },
+    { step: "<img src=x>", runs: { "kill after": 3, refusal: 0 } },
+  ];
   return {
     "suite-table": suiteOf(campaignOf("lossy", lossy)),
     "suite-cases": suiteOf(campaignOf("lossy", lossy), campaignOf("<img src=y>", safe)),
     "suite-four-cases": suiteOf(...["a", "b", "c", "d"].map((name) => campaignOf(name, safe))),
+    "suite-steps": suiteOf({ ...valid, metrics: { ...valid.metrics, stepFaults } }),
     "lost-writes": htmlDocument(runPage({ ...failure, disruptions: lossy }, setting), parts),
   };
 }

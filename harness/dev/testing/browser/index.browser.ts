@@ -50,6 +50,19 @@ describe.skipIf(missing !== undefined)("the index", () => {
     await release(page);
   });
 
+  it("has the table of steps against faults, and marks a fault that never struck", async () => {
+    const { page, complaints } = await open("suite-steps", { phone: true });
+    const steps = page.getByRole("region", { name: "Steps of" });
+    const rows = (await steps.locator("tr").allInnerTexts()).map((row) => row.split("\t"));
+    expect(rows).toEqual([
+      ["step", "kill after", "refusal"],
+      ["submit", "2", "-"],
+      ["<img src=x>", "3", "0"],
+    ]);
+    expect([await steps.locator(".never").allInnerTexts(), complaints]).toEqual([["0"], []]);
+    await release(page);
+  });
+
   it("leads from failure to failure, and back to all", async () => {
     const { page } = await open(quorum);
     const ways = page.locator(".ways a");

@@ -6,6 +6,7 @@ import { describeCaveats } from "../../servers/words/overview.ts";
 import { count } from "../../words/text.ts";
 import { ComparisonSection, maxDrawnCases } from "../servers/disruptions/comparison.tsx";
 import { DisruptionsSection } from "../servers/disruptions/table.tsx";
+import { StepsSection } from "../servers/steps.tsx";
 import { ThemeChoice } from "../ui/theme.tsx";
 import { useFlag, useText } from "../ui/use-address.ts";
 import { CoverageSection } from "./coverage.tsx";
@@ -100,6 +101,9 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
         <SuiteRows key={protocol} protocol={protocol} rows={own} />
       ))}
       {rows.map(({ row: { name, coverage } }) => coverage && <CoverageSection key={name} name={name} coverage={coverage} />)}
+      {rows.map(
+        ({ row: { name, metrics } }) => metrics.stepFaults && <StepsSection key={name} name={name} rows={metrics.stepFaults} />,
+      )}
       {found.length > 0 && <Others others={found} />}
       <Notes page={page} />
     </main>
