@@ -130,6 +130,13 @@ it("uses only tolerated faults, and leaves a listed one at its time", () => {
   expect(all.filter(({ id }) => id === "mine").map(({ atUs }) => atUs)).toEqual(seeds.map(() => 1_900_000));
 });
 
+it("moves no operation into a listed fault that follows the workload", () => {
+  const prepared = tiny({}, "faults: [tolerated, { pause: n1, at: 4s, for: 50ms }]");
+  const timesUs = seeds.flatMap((seed) => prepared.plan(seed).operations.map(({ atUs }) => atUs));
+  expect(longestUs(prepared)).toBeGreaterThan(3e6);
+  expect(Math.max(...timesUs)).toBeLessThan(4e6);
+});
+
 it("counts neither against `require` nor against `limits`", () => {
   const prepared = tiny({}, general);
   expect(seeds.filter((seed) => runOnce(prepared, seed).hasAddedFaults !== true)).toEqual([]);

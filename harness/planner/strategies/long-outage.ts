@@ -114,12 +114,18 @@ function retimedPlan(
   keepsTolerated: (fault: PlannedFault) => boolean,
 ): Plan {
   const items = new Map(scenario.faults.map((item) => [item.id, item]));
+  const hasStatedTime = ({ id }: PlannedFault): boolean => {
+    const when = items.get(itemOf(id))?.when;
+    return when !== undefined && !("every" in when);
+  };
   const faults = plan.faults.flatMap((fault) => {
-    const item = items.get(itemOf(fault.id));
-    if (item?.isOptional === true && !keepsTolerated(fault)) return [];
-    return item === undefined || "every" in item.when ? retimed(fault, later) : fault;
+    if (items.get(itemOf(fault.id))?.isOptional === true && !keepsTolerated(fault)) return [];
+    return hasStatedTime(fault) ? fault : retimed(fault, later);
   });
-  const operations = plan.operations.map((one) => ({ ...one, atUs: later(one.atUs) }));
+  // An operation must not move into a fault that the scenario has placed after the workload.
+  const lastUs = plan.operations.reduce((last, { atUs }) => Math.max(last, atUs), 0);
+  const staysFixed = plan.faults.some((fault) => hasStatedTime(fault) && fault.moment === undefined && fault.atUs > lastUs);
+  const operations = staysFixed ? plan.operations : plan.operations.map((one) => ({ ...one, atUs: later(one.atUs) }));
   return { ...plan, faults, operations, healAtUs: later(plan.healAtUs) };
 }
 
