@@ -38,6 +38,8 @@ export interface ShrinkOptions extends KindOptions {
   readonly timeMs?: number | undefined;
   /** Default: "first". */
   readonly shrink?: Shrinking;
+  /** False is for a caller that only counts failures: they are neither shrunk nor traced. */
+  readonly traces?: boolean | undefined;
   /** Overrides the number of continuations that are run on each side of a failure's point of no return. */
   readonly futures?: number | undefined;
   /** False makes only the runs that a story needs: there is no analysis, and no nearest run that passes. */
@@ -134,8 +136,8 @@ export class Shrinker {
   /** Prepares the failures that are not shrunk yet, and reports early what would otherwise have to wait for their shrinking. */
   *confirm(groups: readonly FailureGroup[], parts: Parts): Steps<Confirmed[]> {
     const { dispatch, prepared, isLocal, limitMs } = this;
-    const { futures, explains = true } = this.options;
-    const further = { futures, analyses: explains && this.options.analyses, seeksNearest: explains };
+    const { futures, traces, explains = true } = this.options;
+    const further = { futures, traces, analyses: explains && this.options.analyses, seeksNearest: explains };
     const open = groups.filter(({ first }) => !this.done.has(first.seed));
     if (open.length > 0) this.steps.announce(parts);
     const untilMs = limitMs === undefined ? undefined : performance.timeOrigin + performance.now() + limitMs;

@@ -3,16 +3,16 @@
 import { collectNotices } from "../../observations/notices.ts";
 import { type Observation, observationKey } from "../../observations/observation.ts";
 import { analyse, type FailureAnalysis } from "../../run/failure/analysis.ts";
-import { failure, tracedForReport } from "../../run/failure/failure.ts";
+import { type FailureTask, type FoundFailure, failure, tracedForReport } from "../../run/failure/failure.ts";
 import { fingerprint, recurrence } from "../../run/failure/fingerprint.ts";
 import { FirstRuns } from "../../run/failure/leaked-state.ts";
 import { survey, trial } from "../../run/failure/mutation.ts";
 import { reproduce } from "../../run/failure/reproduce.ts";
-import { unfinishedFailure } from "../../run/failure/unfinished.ts";
+import { unfinishedFailure, untracedFailure } from "../../run/failure/unfinished.ts";
 import { type DryRuns, prepare, prepareSharing } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
-import { historyOf, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
+import { historyOf, planOf, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
 import { abandonable, stoppable } from "../../run/stoppable.ts";
 import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
@@ -73,7 +73,7 @@ export class TaskRunner {
       case "search":
         return this.search(task, outside);
       case "failure":
-        return failure(this.prepared(task.scenario), this.catalogue, task, withDeadline(task.untilMs, outside));
+        return this.failure(task, outside);
       case "unfinished":
         return unfinishedFailure(prepare(task.scenario, this.catalogue), this.catalogue, task);
       case "why":
@@ -178,6 +178,12 @@ export class TaskRunner {
     return analyse(prepared, this.catalogue, run ?? runTraced(prepared, scenario.explicit!.seed), futures, isOverdue);
   }
 
+  private failure(task: FailureTask, outside: TaskObserver): FoundFailure {
+    const prepared = this.prepared(task.scenario);
+    if (task.traces === false) return untracedFailure(task.scenario, this.catalogue, task.run, planOf(prepared, task.run));
+    return failure(prepared, this.catalogue, task, withDeadline(task.untilMs, outside));
+  }
+
   private prepared(scenario: Scenario): Prepared {
     const key = JSON.stringify(scenario);
     if (this.kept === undefined || this.key !== key) {
@@ -188,11 +194,15 @@ export class TaskRunner {
     return this.kept;
   }
 
-  /** A baseline's gate runs the seeds again with several lists of known findings. Those change no plan, so it does not plan again. */
-  private dryRunsFor({ knownFindings, ...plain }: Scenario): DryRuns {
+  /**
+   * A baseline's gate runs a scenario with several lists of known findings, and a study runs it with several planted bugs. Planning runs
+   * have neither, so those variants share them.
+   */
+  private dryRunsFor({ knownFindings, mutant, mutation, expect: _expect, ...plain }: Scenario): DryRuns {
     if (plain.explicit !== undefined) return {};
     const key = JSON.stringify(plain);
-    if (knownFindings === undefined || this.planning?.key !== key) this.planning = { key, dryRuns: {} };
+    const isVariant = (knownFindings ?? mutant ?? mutation) !== undefined;
+    if (!isVariant || this.planning?.key !== key) this.planning = { key, dryRuns: {} };
     return this.planning.dryRuns;
   }
 }

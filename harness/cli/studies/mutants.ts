@@ -27,7 +27,7 @@ import { type CompareFlags, compare } from "./compare.ts";
 import { correctProtocol, keyOf } from "./correct-protocol.ts";
 import { findMutants } from "./find-mutants.ts";
 import { keepMeasured, measuredOn } from "./measured.ts";
-import { runStudy, type Study } from "./runner.ts";
+import { onlyCounting, runStudy, type Study } from "./runner.ts";
 
 interface MutantFlags extends CompareFlags {
   readonly scenarios: string;
@@ -131,14 +131,14 @@ async function table(
   out(mutantHead(jobs));
   for (const job of jobs) {
     const limit = flags.slice === true ? { runs: Math.min(flags.runs, 2_000), shrinkRuns: 200, futures: 1 } : {};
-    const campaign = await study.campaign(job.scenario, { ...limit, shrink: flags.shrink ? "first" : "none" });
+    const campaign = await study.campaign(job.scenario, { ...limit, ...(!flags.shrink && onlyCounting) });
     // If finding the mutant took more runs than the correct protocol has passed, the failure may not be the mutant's.
     if (campaign.failures.length > 0 && job.right !== undefined && !(await passes(job.right, campaign.runs)))
       return exit.violation;
     const others: MutantRow["others"][number][] = [];
     while (others.length + 1 < (flags.campaigns ?? 1)) {
       const baseSeed = firstSeedOf(others.length + 1, flags.seed);
-      const other = await study.campaign(job.scenario, { baseSeed, shrink: "none", ...limit });
+      const other = await study.campaign(job.scenario, { baseSeed, ...onlyCounting, ...limit });
       others.push({ runs: other.runs, found: other.invalid > 0 });
     }
     const row: MutantRow = { ...job, campaign, others };

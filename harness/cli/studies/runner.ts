@@ -54,6 +54,9 @@ interface Journal<V, R> {
   onResume(done: number, left: number): void;
 }
 
+/** The options of a campaign whose failures get no report. */
+export const onlyCounting = { shrink: "none", traces: false } as const;
+
 class Interrupted extends Error {}
 
 /** Returns the exit status of `work`. */

@@ -38,7 +38,7 @@ import { setting } from "../setting.ts";
 import { exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { refuseExplicit } from "./find-scenario.ts";
-import { runStudy, type Study, type StudyFlags } from "./runner.ts";
+import { onlyCounting, runStudy, type Study, type StudyFlags } from "./runner.ts";
 
 /** The scenario with the smallest value that fails. */
 const failingName = "fails.yaml";
@@ -155,7 +155,7 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
       if (!(error instanceof ScenarioError) || tried.length === 0) throw error;
       return { value, outcome: "refused", runs: 0, told: error.problems[0]!.message };
     }
-    const result = await study.campaign(scenario, { runs, bail: true, shrink: "none" });
+    const result = await study.campaign(scenario, { runs, bail: true, ...onlyCounting });
     const [failure] = result.failures;
     const fault = result.effects[varied];
     const outcome = result.verdict === "violation" ? "fails" : fault?.effective === 0 ? "no effect" : "holds";

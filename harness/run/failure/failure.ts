@@ -74,6 +74,8 @@ export interface FailureTask extends ServerShrinking {
   readonly isLocal?: boolean;
   /** Whether an unshrunk run is traced from its kept boot. The trace then checks the determinism only of what follows that. */
   readonly reusesBoot?: boolean;
+  /** False leaves the run as it was found and without a trace, for a caller that writes no report. */
+  readonly traces?: boolean | undefined;
   /** How many futures are played from each side of the point of no return, instead of the usual number. */
   readonly futures?: number | undefined;
   /** False leaves out `necessity` and `noReturn`, which the caller then requests separately. */
