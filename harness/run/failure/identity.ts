@@ -19,6 +19,7 @@
  * | signature       | `signature` in signature.ts               | the last events of the shrunk run             | merge the failures of one bug        | baselines, GitLab, failure.json |
  * | entry           | `entryKeyOf` in campaign/baseline/        | the finding and the signature together        | keep one line for each in a baseline |                                |
  *
+ * Shrinking also keeps the violation's code (`sameFailure`).
  * The place of an observed failure, such as the route of a hung request, counts as the cause of an exit does.
  * A finding has the bare check, since a run does not know the family yet, and a symptom is stored without its check, in that check's entry.
  * `shapeKey` is the shape as a short key, which journals store. A *fingerprint* (fingerprint.ts) is no identity: it describes the steps and

@@ -8,7 +8,7 @@ import type { Prepared } from "../prepared.ts";
 import type { Run, Violation } from "../run.ts";
 import { runOnce } from "../simulate.ts";
 import { withoutClient, withoutServers } from "./shrink/cluster.ts";
-import { type Candidate, differsInReplicas, preparedFor, sameKind } from "./shrink/search.ts";
+import { type Candidate, preparedFor, sameFailure } from "./shrink/search.ts";
 
 /** What becomes of the violation without one part. */
 export interface Need {
@@ -44,11 +44,8 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
       if (candidate === undefined) return { ...part, needed: true, without: `${prepared.protocol.name} cannot run without it` };
       const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets, reuses: "run" });
       const isReplaced = part.kind === "operation" && (run.finalRequests ?? 0) > finalRequests;
-      if (isReplaced && sameKind(run.violation, violation))
-        return { ...part, needed: true, without: "final requests take its place" };
-      const lacksServer = candidate.scenario.servers.length < whole.scenario.servers.length;
-      const isSame =
-        sameKind(run.violation, violation) && !(lacksServer && differsInReplicas(prepared, violation, run.violation!));
+      const isSame = sameFailure(run.violation, violation);
+      if (isReplaced && isSame) return { ...part, needed: true, without: "final requests take its place" };
       return { ...part, needed: !isSame, without: isSame ? "still fails" : verdict(run) };
     });
 }

@@ -126,3 +126,43 @@ it("keeps a replica with a job of its own, although the others go wrong in anoth
   const needs = necessity(prepare(scenario, catalogue), catalogue, run.violation);
   expect(needs.find(({ part }) => part === "node n1")).toMatchObject({ needed: true, without: expect.stringContaining("lost") });
 });
+
+it.each([
+  ["lost", "unexpected"],
+  ["unexpected", "duplicated"],
+] as const)("keeps the anomaly %s of a set, although a smaller plan has the anomaly %s", (ofLarge, ofSmall) => {
+  const reads = {
+    lost: (values: number[]) => values.slice(1),
+    unexpected: (values: number[]) => [...values, -1],
+    duplicated: (values: number[]) => [...values, ...values],
+  };
+  const create = (ctx: Context): Node => {
+    const values: number[] = [];
+    return {
+      onMessage() {},
+      onRequest(request) {
+        if (request.op.f === "add") values.push(request.op.value as number);
+        const read = reads[values.length < 5 ? ofSmall : ofLarge];
+        // Only the last reads are wrong.
+        ctx.reply(request, request.op.f !== "read" ? null : request.op.replica === undefined ? [] : read(values));
+      },
+    };
+  };
+  const catalogue = { ...gossipCatalogue(), workloads };
+  const roles = [{ name: "server", default: 1, min: 1 }];
+  catalogue.protocols[0] = { ...catalogue.protocols[0], roles, workloads: ["set-full"], create };
+  const workload = "workload: { set-full: { operations: 16, within: 1s } }";
+  const prepared = prepare(
+    loadScenario(`protocol: gossip\nstrategy: random\nclients: 1\n${workload}`, "toy.yaml", catalogue),
+    catalogue,
+  );
+  const failed = firstFailure(prepared);
+  const { run, scenario, after } = shrink(prepared, catalogue, failed.seed, failed);
+  expect([failed.violation.code, run.violation.code]).toEqual([ofLarge, ofLarge]);
+  expect(after.operations).toBeLessThanOrEqual(5);
+  const needs = necessity(prepare(scenario, catalogue), catalogue, run.violation);
+  expect(needs.find(({ kind }) => kind === "operation")).toMatchObject({
+    needed: true,
+    without: expect.stringContaining(ofSmall),
+  });
+});

@@ -24,15 +24,16 @@
  *
  * 1. The best candidate has been run, and has failed like the original. So shrinking can stop at any time with a true counterexample.
  * 2. Only `accepts` decides what "like the original" means, so a pass may propose anything. The violation must be of the same kind
- *    (`sameKind`), and the candidate must not have gained another reason to fail: more lost servers or data than the protocol tolerates, less
- *    time to recover, a cluster too small to work, or another error. If the bug was planted, the candidate must not fail so without it.
+ *    and have the same code (`sameFailure`). The candidate must not have gained another reason to fail: more lost servers or data than the
+ *    protocol tolerates, less time to recover, a cluster too small to work, or another error. If the bug was planted, the candidate must not
+ *    fail so without it.
  * 3. No candidate is run twice within a phase, so passes that undo each other cannot cycle.
  * 4. `accepts` does not compare sizes. A pass that may enlarge the candidate runs inside `detour`, which goes back unless the result is smaller.
  * 5. Unless a time limit or an interrupt ends it, the result depends only on the failing run, and not on the machine.
  * 6. If the result is called minimal, removing any single part loses the failure. A share of the budget is reserved to check that last.
  *    After `countingFinalRequests`, the removal may also leave a failure with more requests or another signature.
  *
- * Invariant 2 has a limit: two bugs that violate one check look alike, and shrinking can slide from one to the other. A caller that knows the
+ * Invariant 2 has a limit: two bugs that violate one check with one code look alike, and shrinking can slide from one to the other. A caller that knows the
  * other bug's symptoms prevents that by listing them in the scenario's `knownFindings`, so that those no longer fail a run,
  * and with `needsLoss`.
  *
@@ -103,11 +104,11 @@ export function sameKind(a: Violation | undefined, b: Violation | undefined): bo
 }
 
 /**
- * Whether replicas have gone wrong in another way, although the violation may be of the same kind: an item that was lost everywhere is now
- * only missing from one, or the reverse. That often has another cause, such as the removal of a replica that had a job of its own.
+ * Like `sameKind`, and with the same code: what went wrong within the check, such as `lost` or `unexpected`. Another code often has another
+ * cause, such as the removal of a replica that had a job of its own.
  */
-export function differsInReplicas({ workload }: Prepared, before: Violation, after: Violation): boolean {
-  return workload.isLocal === true && after.code !== before.code;
+export function sameFailure(a: Violation | undefined, b: Violation | undefined): boolean {
+  return sameKind(a, b) && a?.code === b?.code;
 }
 
 /** The candidate as a scenario that is ready to run. */
@@ -269,13 +270,13 @@ export class Search implements Best {
   }
 
   /**
-   * Whether the candidate fails for a reason that the original did not have: it breaks the contract in another way, or its smaller cluster
+   * Whether the candidate fails for a reason that the original did not have: it breaks its check in another way, or its smaller cluster
    * does not work at all. That shows when it fails without the faults that the larger one needs. A wrong response of a cluster that still has
    * peers is not suspected, as timing alone may take the place of a fault there.
    */
   private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {
     if (this.needsLoss && this.failsWithoutLoss(candidate)) return true;
-    if (differsInReplicas(this.prepared, this.first.violation!, violation)) return true;
+    if (!sameFailure(violation, this.first.violation)) return true;
     const isContractViolation = violation.family === "contract";
     if (isContractViolation && contractViolationKey(violation) !== contractViolationKey(this.first.violation!)) return true;
     const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
@@ -315,7 +316,7 @@ export class Search implements Best {
       this.runs++;
       this.work += (this.countsTime ? run.activity?.workUs : undefined) ?? run.events + (run.excessWork ?? 0);
       this.watch.judged?.(run);
-      if (--left === 0 || this.over || sameKind(run.violation, this.first.violation)) return run;
+      if (--left === 0 || this.over || sameFailure(run.violation, this.first.violation)) return run;
     }
   }
 

@@ -20,7 +20,7 @@ import { rootSeed, scenarioOfSeed } from "../../seeds.ts";
 import { runOnce, watchingRuns } from "../../simulate.ts";
 import { minimiseAlert } from "./alerts.ts";
 import { minimise } from "./passes.ts";
-import { type Candidate, differsInReplicas, preparedFor, Search, type ShrinkCheckpoint, sameKind, type Watch } from "./search.ts";
+import { type Candidate, preparedFor, Search, type ShrinkCheckpoint, sameFailure, sameKind, type Watch } from "./search.ts";
 import { minimiseStaged, stagedBudget } from "./staged.ts";
 
 export { sameKind } from "./search.ts";
@@ -144,7 +144,7 @@ export function shrink(
     runOnce(preparedFor(prepared, best), best.networkSeed, { reuses: "run", ...(watch.beat && { beat: watch.beat }) });
   const run = search.skipsWatch ? inFull() : search.run;
   // Something else has happened while its servers were watched, and would become the story.
-  if (!sameKind(run.violation, search.run.violation) || differsInReplicas(prepared, search.run.violation!, run.violation!))
+  if (!sameFailure(run.violation, search.run.violation))
     return shrink(prepared, catalogue, seed, first, budget, watch, { ...server, from: undefined, runsInFull: true });
   const explicit = asCounterexample(prepared, asExplicit(best.scenario, best.networkSeed, best.plan, catalogue), run.violation);
   return {
