@@ -5,6 +5,7 @@ import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import { isOfApp } from "../../run/run.ts";
 import { describeFailedTakeover } from "../../run/servers/search-figures.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
 import { groupBy } from "../../text/group-by.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
@@ -195,9 +196,16 @@ function openOperations({ history }: TracedRun): readonly RecordedOperation[] {
 function calmOf(run: TracedRun): string {
   const left = lastingFaults(run);
   if (left !== undefined) return `with ${left}`;
-  const hasFault = run.trace.some((record) => record.kind === "fault" && !isSearchFault(record));
-  return hasFault ? "although all faults had ended" : "although there was no fault";
+  const hasFault = run.trace.some((record) => (record.kind === "fault" && !isSearchFault(record)) || isUnreliableSend(record));
+  if (!hasFault) return "although there was no fault";
+  const healUs = run.trace.find(({ kind }) => kind === "heal")?.atUs ?? 0;
+  const isUnreliable = run.trace.some((record) => record.atUs > healUs && isUnreliableSend(record));
+  return isUnreliable ? "while the network still lost or duplicated some messages" : "although all faults had ended";
 }
+
+/** The scenario's `network` loses and duplicates messages without any record of a fault. */
+const isUnreliableSend = (record: TraceRecord): boolean =>
+  record.kind === "send" && record.why === undefined && (record.fate === "lost" || record.fate === "doubled");
 
 function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined {
   const open = openOperations(run);
