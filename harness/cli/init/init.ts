@@ -8,7 +8,6 @@ import { gunzipSync } from "node:zlib";
 import type { Command } from "commander";
 import { updateFile, writeUserFile } from "../../project/write-file.ts";
 import { argument, posixQuote } from "../../report/words/names.ts";
-import { visible } from "../../report/words/text.ts";
 import { orElse } from "../../text/or-else.ts";
 import { Secrets } from "../../text/secrets.ts";
 import type { Add } from "../command.ts";
@@ -32,12 +31,12 @@ import { checkLiveNode, initCommand, initLiveNode } from "./live/init-live.ts";
 import { forLinuxServers } from "./other-platform.ts";
 import { writeTarball } from "./pack.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
+import { recommendRoutes } from "./routes.ts";
 import { type Search, searchBriefly } from "./search.ts";
 import { findServer, namedServer } from "./server.ts";
 import { scenarioNames } from "./stores/init-store.ts";
 import type { StoreOptions } from "./stores/part.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
-import { findIntegrationTests } from "./survey/integration-tests.ts";
 import { serverFrameworks } from "./survey/programs.ts";
 import { surveyProject } from "./survey/survey.ts";
 
@@ -75,16 +74,16 @@ Examples:
   seedquake init mine --package seedquake-0.13.0.tgz`,
     )
     .action(async (folder: string, flags: Flags, command: Command) => {
-      const race = namesStack(folder, flags.app ?? []) ? [] : recommendRace(folder);
-      // Before the trials, which a user with such tests may not want to wait for.
-      for (const line of race) complain(line);
+      const advice = namesStack(folder, flags.app ?? []) ? [] : recommendRoutes(folder);
+      // Before the trials, which a user who takes another route may not want to wait for.
+      for (const line of advice) complain(line);
       const { lines, next, search, hasFailed } = await withCleanUp(join(folder, "scenarios"), () => setUpBy(flags, folder));
       for (const line of lines) out(line);
       const workers = command.getOptionValueSource("workers") === "cli" ? ["--workers", String(flags.workers)] : [];
       const unisolated = givenConsent() === undefined ? [] : ["--no-isolation"];
       const brief = flags.search && search && { ...search, args: [...search.args, ...workers, ...unisolated] };
       if (brief && (await searchBriefly(folder, brief, flags.time)) === exit.interrupted) return end(exit.interrupted);
-      for (const line of ["", ...race, ...next]) out(line);
+      for (const line of ["", ...advice, ...next]) out(line);
       if (hasFailed === true) end(exit.undecided);
     });
   addIsolationFlag(added);
@@ -111,19 +110,6 @@ const isYaml = (path: string): boolean => /\.ya?ml$/i.test(path);
 /** Whether `--app` names a compose file, a chart or manifests. @throws UsageError */
 function namesStack(folder: string, entries: readonly string[]): boolean {
   return entries.some(isYaml) || kubernetesInputsOf(folder, entries) !== undefined;
-}
-
-/** Existing tests reach more of an app than learned requests do. No lines unless the project has some, and a database that `race` supports. */
-function recommendRace(folder: string): string[] {
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
-  const base = readCodebase(folder);
-  const tests = findDatabases(base).length === 0 ? undefined : findIntegrationTests(folder, base);
-  if (tests === undefined) return [];
-  return [
-    `recommended first: race the requests of your integration tests, such as ${visible(tests.file)}`,
-    `  ${folder === "." ? "" : `cd ${argument(folder)} && `}npx seedquake race -- ${tests.command}`,
-    "",
-  ];
 }
 
 /** @throws UsageError */
