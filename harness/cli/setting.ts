@@ -1,27 +1,18 @@
 /** What reports need from the command line: the catalogue, the output folder, colours. */
 
 import { join } from "node:path";
-import { alertsDemand } from "../alerts/monitoring/checker.ts";
-import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import type { Campaign } from "../campaign/campaign.ts";
-import { contract } from "../check/checkers/invariants.ts";
-import { liveness } from "../check/checkers/liveness.ts";
-import { invariant } from "../check/invariants/index.ts";
-import { deadlock } from "../check/servers/deadlock.ts";
-import { exitStatus } from "../check/servers/exit-status.ts";
-import { responses } from "../check/servers/responses.ts";
 import { mayBeEdited } from "../report/edited-folders.ts";
 import { inFolder, type Setting } from "../report/index.ts";
 import { recordOf, withStableCrashPoints } from "../run/failure/regression.ts";
 import { holders } from "../run/metrics/holders.ts";
-import { workloadOf, worldOf } from "../scenario/catalogue.ts";
+import { worldOf } from "../scenario/catalogue.ts";
 import type { Catalogue, Scenario } from "../scenario/index.ts";
 import { withViolatedCheck } from "../scenario/stored/edition.ts";
 import { credentialsInCode } from "../text/credentials.ts";
 import { Secrets } from "../text/secrets.ts";
-import { checkersOf } from "../workloads/checkers.ts";
-import { intactValues } from "../workloads/servers/intact-values.ts";
 import { describeWithMaintenance } from "../workloads/servers/maintenance.ts";
+import { demandsOf } from "./check-demands.ts";
 import { counterexampleText } from "./counterexample-text.ts";
 import { pageParts } from "./page-parts.ts";
 import { thisPlatform } from "./platform.ts";
@@ -44,29 +35,6 @@ function announceKept(kept: string, folder: string): void {
 /** A counterexample that is shrunk further keeps the name of its first scenario. */
 function foundIn(origin: Scenario | undefined): Pick<Scenario, "foundIn"> {
   return origin === undefined || origin.explicit !== undefined ? {} : { foundIn: { file: origin.file, case: origin.case } };
-}
-
-function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): string | undefined {
-  if (check === alertsCheck && scenario.observe !== undefined) return alertsDemand;
-  const system = catalogue.protocols.find(({ name }) => name === scenario.protocol);
-  const named = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
-  const hasVariant = (scenario.roundTrip ?? named?.forSettings) !== undefined;
-  const workload = hasVariant ? workloadOf(scenario, catalogue) : named;
-  const checkers = [
-    ...(workload === undefined ? [] : [...checkersOf(workload), intactValues(workload)]),
-    liveness(scenario.settleUs, 0),
-    responses,
-    contract,
-    deadlock,
-    exitStatus,
-  ];
-  return (
-    [
-      ...(system?.invariants ?? []),
-      ...(catalogue.invariants ?? []),
-      ...(scenario.invariants ?? []).map((shape) => invariant(shape)),
-    ].find(({ name }) => name === check)?.states ?? checkers.find(({ name }) => name === check)?.demands
-  );
 }
 
 export function setting(catalogue: Catalogue, outDir: string, failures: readonly Pick<Campaign, "failures">[] = []): Setting {

@@ -6,6 +6,10 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { codes } from "../../codes.ts";
 import { type } from "../../dev/testing/command.ts";
+import { readPage } from "../../dev/testing/transcripts.ts";
+import { catalogueFrom } from "../../project/load.ts";
+import { registry } from "../command.ts";
+import { meaningsByName } from "./meanings.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-explain-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -52,10 +56,32 @@ describe("seedquake explain", () => {
     );
   });
 
+  it("explains a check, and each meaning of a key", async () => {
+    expect((await seedquake("explain", "keeps-edits")).out).toMatch(/^keeps-edits: a check of edits\n {2}\S/m);
+    expect((await seedquake("explain", "swizzle")).out).toMatch(/^swizzle: a key of faults\n {2}\S/);
+    const { out } = await seedquake("explain", "disk");
+    expect(out).toMatch(/^disk: a key\n/m);
+    expect(out).toMatch(/^disk: a key of faults\.crash.*\n {2}keep \(default\)/m);
+  });
+
+  it("knows every key and every check that the reference shows", async () => {
+    const meanings = meaningsByName(await catalogueFrom(registry));
+    const reference = readPage("docs/reference/scenarios.md").split("## Protocols")[0];
+    const named = reference.match(/^\| key \|.*\n(?:\|.*\n)+|^### .*\n/gm).join("");
+    const keys = [...named.matchAll(/^(?:\| |### )`([a-z-]+)`/gm)].map(([, key]) => key);
+    const checks = [
+      ...reference.matchAll(/[Jj]udged by `([a-z-]+)`/g),
+      ...readPage("docs/violations.md").matchAll(/\| `([a-z-]+)` \|$/gm),
+    ];
+    expect(keys.length).toBeGreaterThan(200);
+    expect(checks.length).toBeGreaterThan(5);
+    expect([...new Set([...keys, ...checks.map(([, check]) => check)])].filter((name) => !meanings.has(name))).toEqual([]);
+  });
+
   it("asks whether another code was meant", async () => {
     expect(await seedquake("explain", "no-efect")).toMatchObject({
       status: 2,
-      err: 'expected a code or a message of seedquake, found "no-efect"; did you mean "no-effect"?\n',
+      err: 'expected a code, a check, a key or a message of seedquake, found "no-efect"; did you mean "no-effect"?\n',
       codes: [],
     });
     expect((await seedquake("explain", "what", "now")).err).toContain("`seedquake explain` lists the codes");

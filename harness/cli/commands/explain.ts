@@ -1,24 +1,26 @@
-/** seedquake explain: what a message of seedquake means, its usual causes, and what to do. */
+/** seedquake explain: what a message of seedquake means, its usual causes, and what to do; or what a check or a key means. */
 
 import { readFileSync } from "node:fs";
 import { type ObservationCode, observationCodes, observationRows } from "../../observations/codes/index.ts";
 import { preventsPass, results } from "../../observations/results.ts";
+import { catalogueFrom } from "../../project/load.ts";
 import { type Explanation, type ExplanationGroup, parseExplanations } from "../../report/explain/explanations.ts";
 import { explanationsOf } from "../../report/explain/pasted.ts";
 import { wrapped } from "../../report/words/wrap.ts";
 import { closest } from "../../text/suggest.ts";
-import type { Add } from "../command.ts";
+import { type Add, registry } from "../command.ts";
 import { packageFolder } from "../package.ts";
 import { exit, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { type Meaning, meaningsByName } from "./meanings.ts";
 
 const width = 96;
 
 export const add: Add = (cli, end) => {
   cli
     .command("explain")
-    .description("explain a message: its meaning, its usual causes, and what to do")
-    .argument("[codes or sentence...]", "codes, or a pasted message (default: list all codes)")
+    .description("explain a message, a check or a key of scenarios")
+    .argument("[codes or sentence...]", "codes, the name of a check or a key, or a pasted message (default: list all codes)")
     .addHelpText(
       "after",
       `
@@ -26,48 +28,53 @@ Examples:
   seedquake explain                         every code, with one line each
   seedquake explain no-effect
   seedquake explain not-answered no-effect
+  seedquake explain settle
   seedquake explain "the fault cut was never planned: the campaign shows nothing about it"`,
     )
-    .action((words: readonly string[]) => end(explain(words)));
+    .action(async (words: readonly string[]) => end(await explain(words)));
 };
 
-function explain(words: readonly string[]): number {
+async function explain(words: readonly string[]): Promise<number> {
   const groups = parseExplanations(readFileSync(new URL("docs/reference/errors.md", packageFolder), "utf8"));
   const explanations = groups.flatMap((group) => group.explanations);
   if (words.length === 0) {
     for (const line of listCodes(groups)) out(line);
     return exit.asExpected;
   }
-  const observed = words.flatMap((word) => observationCodes.find((code) => code === word.toLowerCase()) ?? []);
-  if (observed.length === words.length) {
-    out(observed.map(formatObservation).join("\n\n"));
-    return exit.asExpected;
-  }
-  out(findExplanations(words, explanations).map(formatExplanation).join("\n\n"));
+  const ofCodes = words.map((word) => explainCode(word.toLowerCase(), explanations));
+  const allMeanings = meaningsByName(await catalogueFrom(registry));
+  const name = words.join(" ");
+  const meanings = (allMeanings.get(name) ?? []).map((meaning) => formatMeaning(name, meaning));
+  const texts = ofCodes.includes(undefined)
+    ? [...meanings, ...findExplanations(name, explanations, meanings.length > 0)]
+    : [...ofCodes, ...meanings];
+  if (texts.length === 0) throw unknownName(name, [...explanations.map(({ code }) => code), ...allMeanings.keys()]);
+  out(texts.join("\n\n"));
   return exit.asExpected;
 }
 
-/** The codes that were named, those that match a pasted message, or those that mention a name, such as that of a check or a key. */
-function findExplanations(words: readonly string[], explanations: readonly Explanation[]): readonly Explanation[] {
-  const known = words.map((word) => explanations.find(({ code }) => code === word.toLowerCase()));
-  const named = known.filter((one) => one !== undefined);
-  if (named.length === words.length) return named;
-  const sentence = words.join(" ");
-  const found = explanationsOf(sentence, explanations);
-  if (found.length > 0) return found;
-  const mentioning = explanations.filter((one) => mentions(one, sentence));
-  if (mentioning.length > 0) {
-    out(`"${sentence}" is not a code. The explanations of these codes mention it.\n`);
-    return mentioning;
-  }
-  const names = explanations.map(({ code }) => code);
-  const meant = words.length > 1 || /\s/.test(sentence) ? undefined : closest(sentence, names);
-  throw new UsageError(
+function explainCode(word: string, explanations: readonly Explanation[]): string | undefined {
+  const observed = observationCodes.find((code) => code === word);
+  if (observed !== undefined) return formatObservation(observed);
+  const explanation = explanations.find(({ code }) => code === word);
+  return explanation && formatExplanation(explanation);
+}
+
+/** The explanations that match a pasted message, or else those that mention a name. `isName`: the text is known not to be a message. */
+function findExplanations(text: string, explanations: readonly Explanation[], isName: boolean): string[] {
+  const matching = isName ? [] : explanationsOf(text, explanations);
+  if (matching.length > 0) return matching.map(formatExplanation);
+  const mentioning = explanations.filter((one) => mentions(one, text)).map(formatExplanation);
+  return mentioning.length === 0 ? [] : [`The explanations of these codes mention "${text}".`, ...mentioning];
+}
+
+function unknownName(text: string, names: readonly string[]): UsageError {
+  const meant = /\s/.test(text) ? undefined : closest(text, names);
+  const advice =
     meant === undefined
-      ? `expected a code or a message of seedquake, found "${sentence}"; a message's code follows it after "what this means", and \`seedquake explain\` lists the codes`
-      : `expected a code or a message of seedquake, found "${sentence}"; did you mean "${meant}"?`,
-    "unknown-name",
-  );
+      ? 'a message\'s code follows it after "what this means", and `seedquake explain` lists the codes'
+      : `did you mean "${meant}"?`;
+  return new UsageError(`expected a code, a check, a key or a message of seedquake, found "${text}"; ${advice}`, "unknown-name");
 }
 
 const mentions = ({ example, means, causes }: Explanation, name: string): boolean =>
@@ -109,4 +116,10 @@ function formatObservation(code: ObservationCode): string {
     "",
     ...wrapped(result, "", "", width),
   ].join("\n");
+}
+
+function formatMeaning(name: string, { kind, places, text }: Meaning): string {
+  const shown = places.length > 6 ? [...places.slice(0, 5), `${places.length - 5} more`] : places;
+  const heading = `${paint("bold", name)}: ${kind}${shown.length === 0 ? "" : ` of ${shown.join(", ")}`}`;
+  return [heading, ...wrapped(text, "  ", "  ", width)].join("\n");
 }
