@@ -157,7 +157,7 @@ const longestValue = 300;
 
 /** A story shows only some of the changes in its steps. That of a crash shows those of the restart. */
 function changeLines({ story = "protocol", states, trace, history }: TracedRun, steps: Cause["steps"]): string[] {
-  if (story !== "protocol") return [];
+  if (story !== "protocol" || steps.length === 0) return [];
   const clients = new Set(history.map(({ client }) => client));
   const told = new Set(steps.map(({ n }) => trace[n - 1]).map((one) => (one?.kind === "crash" ? endOfStop(trace, one) : one)?.n));
   const format = (value: unknown): string => (value === undefined ? "none" : cut(formatData(value), longestValue));

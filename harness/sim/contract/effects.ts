@@ -109,13 +109,17 @@ export class Effects {
     this.details[at] = detail;
     this.numbers[at] = number;
     this.hashes[at] = hash;
-    if (this.sites !== undefined) this.sites[at] = kind === effectKind.log && number === 1 ? undefined : callSite();
+    if (this.sites !== undefined) this.sites[at] = kind === effectKind.log && number === 1 ? undefined : callSite(kind);
     return true;
   }
 
   addRefusal(by: string, says: string): void {
     this.notes ??= [];
-    this.notes.push({ after: this.count, record: { kind: "disk", says, by, isRefusal: true }, site: this.sites && callSite() });
+    this.notes.push({
+      after: this.count,
+      record: { kind: "disk", says, by, isRefusal: true },
+      site: this.sites && callSite(effectKind.disk),
+    });
   }
 
   /** Keeps at most `max` lines of one handler. */

@@ -14,8 +14,13 @@ export function mapStacks(map: (format: Format) => Format): void {
   asWritten = map;
 }
 
-/** By the position that V8 reports, as a look-up in a source map is slow. */
-const known = new Map<string, string | undefined>();
+/** By the file and the position that V8 reports, as a look-up in a source map is slow. */
+const known = new Map<string, Map<number, string | undefined>>();
+
+/** The deepest call on ctx is Log.append; one more frame is its caller. */
+const callDepth = 6;
+/** By the kind of effect: how many frames it has taken to reach the caller. Each frame costs time. */
+const neededDepths: number[] = [];
 
 let finder: (() => string | undefined) | undefined;
 
@@ -32,17 +37,23 @@ export function findStacksWith(find: StackFinder | undefined): void {
   stackFinder = find;
 }
 
-/** The line that called ctx; undefined when the simulator itself did (the default client). */
-export function callSite(): string | undefined {
+/** The line that called ctx; undefined when the simulator itself did (the default client). `kind`: of the effect. */
+export function callSite(kind: number): string | undefined {
   const foreign = stackFinder?.();
   if (foreign !== undefined) return foreign.site;
   if (finder !== undefined) return finder();
-  // The deepest call is Log.append; one more frame is its caller.
-  const place = captureStack(callSite, 6, rawPlace);
-  if (known.has(place)) return known.get(place);
-  const caller = writtenFrames(callSite, 6).find(({ file }) => !onTheWay.test(file));
+  const needed = neededDepths[kind] ?? callDepth;
+  let frames = captureStack(callSite, needed, rawFrames);
+  if (needed < callDepth && !frames.some(isCaller)) frames = captureStack(callSite, callDepth, rawFrames);
+  const at = frames.findIndex(isCaller);
+  if (at < 0) return undefined;
+  neededDepths[kind] = Math.max(neededDepths[kind] ?? 0, at + 1);
+  const [file, position] = [frames[at]!.getFileName() ?? "", frames[at]!.getPosition()];
+  const sites = known.get(file) ?? known.set(file, new Map()).get(file)!;
+  if (sites.has(position)) return sites.get(position);
+  const caller = writtenFrames(callSite, callDepth).find(({ file }) => !onTheWay.test(file));
   const site = caller === undefined || simulator.test(caller.file) ? undefined : formatLine(caller);
-  known.set(place, site);
+  sites.set(position, site);
   return site;
 }
 
@@ -58,14 +69,13 @@ const knownAwaits = new Map<string, AwaitSite | undefined>();
 
 /** Inside `hook`, which V8 calls for a new promise: the line that waits. Undefined if it is one of the simulator or of `quorum`. */
 export function awaitSite(hook: (...args: never[]) => unknown): AwaitSite | undefined {
-  const above = hook as () => unknown;
-  const place = captureStack(above, 8, (_error, frames) =>
+  const place = captureStack(hook, 8, (_error, frames) =>
     frames.flatMap((frame) =>
       frame.getFileName() === promiseHooks ? [] : `${frame.getFileName() ?? ""}:${frame.getPosition()}`,
     ),
   ).join(" ");
   if (knownAwaits.has(place)) return knownAwaits.get(place);
-  const frames = writtenFrames(above, 8).filter(({ file }) => file !== promiseHooks);
+  const frames = writtenFrames(hook, 8).filter(({ file }) => file !== promiseHooks);
   const end = frames.findIndex(({ file }) => simulator.test(file) || contractFile.test(file));
   const frame = preferOwn(end < 0 ? frames : frames.slice(0, end));
   // V8's own methods have no file.
@@ -207,7 +217,11 @@ interface Frame {
 }
 
 /** What `format` makes of at most `depth` frames, from the caller of `above` outwards. */
-export function captureStack<T>(above: () => unknown, depth: number, format: (error: Error, frames: NodeJS.CallSite[]) => T): T {
+export function captureStack<T>(
+  above: (...args: never[]) => unknown,
+  depth: number,
+  format: (error: Error, frames: NodeJS.CallSite[]) => T,
+): T {
   const { prepareStackTrace, stackTraceLimit } = Error;
   try {
     Error.stackTraceLimit = depth;
@@ -222,14 +236,13 @@ export function captureStack<T>(above: () => unknown, depth: number, format: (er
 }
 
 /** With source maps, as reports show them. */
-function writtenFrames(above: () => unknown, depth: number): Frame[] {
+function writtenFrames(above: (...args: never[]) => unknown, depth: number): Frame[] {
   return framesOf(String(captureStack(above, depth, asWritten(Error.prepareStackTrace))));
 }
 
-function rawPlace(_error: Error, frames: readonly NodeJS.CallSite[]): string {
-  const frame = frames.find((one) => !onTheWay.test(writtenIn(one, one.getFileName() ?? "").file));
-  return frame === undefined ? "" : `${frame.getFileName()}:${frame.getLineNumber()}:${frame.getColumnNumber()}`;
-}
+const rawFrames = (_error: Error, frames: NodeJS.CallSite[]): NodeJS.CallSite[] => frames;
+
+const isCaller = (frame: NodeJS.CallSite): boolean => !writtenIn(frame, frame.getFileName() ?? "").isOnTheWay;
 
 function rawPath(_error: Error, frames: readonly NodeJS.CallSite[]): string {
   let text = "";
@@ -243,26 +256,32 @@ function rawPath(_error: Error, frames: readonly NodeJS.CallSite[]): string {
     text += `${file}:${frame.getPosition()} `;
   }
   const last = frames.at(-1);
-  if (inside || (last !== undefined && onTheWay.test(writtenIn(last, last.getFileName() ?? "").file))) return text;
+  if (inside || (last !== undefined && !isCaller(last))) return text;
   // No user code: the default client called.
   return ended;
+}
+
+interface WrittenFile {
+  readonly file: string;
+  readonly isSimulator: boolean;
+  readonly isOnTheWay: boolean;
 }
 
 /** Our bundle holds the simulator and protocols. */
 const bundle = /[\\/]dist[\\/]bundle[\\/]seedquake\.js$/;
 let bundleName: string | undefined;
 /** By the name that V8 reports, as this is read for every frame; in the bundle by the position. */
-const files = new Map<string | number, { readonly file: string; readonly isSimulator: boolean }>();
+const files = new Map<string | number, WrittenFile>();
 const nameOfFirst: Format = (_error, [frame]) => frame?.getFileName() ?? "";
 
 /** The file in which the code of a frame was written, and whether that is the simulator's. */
-function writtenIn(frame: NodeJS.CallSite, name: string): { readonly file: string; readonly isSimulator: boolean } {
+function writtenIn(frame: NodeJS.CallSite, name: string): WrittenFile {
   const key = name === bundleName ? frame.getPosition() : name;
   const known = files.get(key);
   if (known !== undefined) return known;
   const isBundled = bundle.test(name);
   const file = withoutDecoration(isBundled ? String(asWritten(nameOfFirst)(new Error(), [frame])) : name);
-  const found = { file, isSimulator: simulator.test(file) };
+  const found = { file, isSimulator: simulator.test(file), isOnTheWay: onTheWay.test(file) };
   if (isBundled) bundleName = name;
   files.set(isBundled ? frame.getPosition() : name, found);
   return found;

@@ -83,10 +83,11 @@ export class Recorder {
   record(node: NodeId, cause: number, bare: BareRecord<TraceRecord>, site?: string): number {
     if (this.hidden !== undefined && [node, Object(bare).from, Object(bare).to].includes(this.hidden)) return 0;
     const n = this.trace.length + 1;
-    const common = { n, atUs: this.loop.nowUs, node, cause };
     const fields = withBytesAsText(bare);
     if (fields !== bare && bare.kind === "send") this.binaryMessages.set(n, bare.message);
-    this.trace.push((site === undefined ? { ...common, ...fields } : { ...common, ...fields, site }) as TraceRecord);
+    // With a spread, V8 would give each record a hidden class of its own, which takes memory and slows down all that reads the trace.
+    const record = Object.assign({ n, atUs: this.loop.nowUs, node, cause }, fields);
+    this.trace.push((site === undefined ? record : Object.assign(record, { site })) as TraceRecord);
     return n;
   }
 

@@ -24,7 +24,8 @@ function copy(value: unknown, above: readonly object[], depth: number): unknown 
   if (value === null) return null;
   if (above.includes(value)) return "(again)";
   if (depth === deepest) return "...";
-  const copyChild = (inner: unknown): unknown => copy(inner, [...above, value], depth + 1) ?? null;
+  const path = [...above, value];
+  const copyChild = (inner: unknown): unknown => copy(inner, path, depth + 1) ?? null;
   if (Array.isArray(value)) return copyList(value, copyChild);
   if (value instanceof Set) return copyList([...value], copyChild);
   if (ArrayBuffer.isView(value)) return `(${value.byteLength} bytes)`;
@@ -33,9 +34,15 @@ function copy(value: unknown, above: readonly object[], depth: number): unknown 
       ? [...value].map(([key, inner]) => [typeof key === "string" ? key : JSON.stringify(copyChild(key)), inner])
       : Object.entries(value);
   const kept = entries.filter(([, inner]) => inner !== undefined && typeof inner !== "function");
-  const fields = kept.slice(0, max).map(([key, inner]): [string, unknown] => [key, copyChild(inner)]);
-  if (kept.length > max) fields.push(["...", `${kept.length - max} more`]);
-  return Object.fromEntries(fields);
+  const fields: Record<string, unknown> = {};
+  for (const [key, inner] of kept.slice(0, max)) {
+    // An assignment to that name would set the prototype.
+    if (key === "__proto__")
+      Object.defineProperty(fields, key, { value: copyChild(inner), enumerable: true, configurable: true });
+    else fields[key] = copyChild(inner);
+  }
+  if (kept.length > max) fields["..."] = `${kept.length - max} more`;
+  return fields;
 }
 
 function copyList(items: readonly unknown[], inside: (item: unknown) => unknown): unknown[] {

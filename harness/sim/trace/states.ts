@@ -4,30 +4,30 @@ import type { NodeIdentity } from "../model/node-identity.ts";
 import type { InspectFailed, NodeState } from "../model/trace.ts";
 import type { Recorder } from "./recorder.ts";
 
+type Fields = Readonly<Record<string, unknown>>;
+
 export class StateHistory {
   readonly all: NodeState[] = [];
   private readonly recorder: Recorder;
-  private readonly last = new Map<NodeIdentity, { readonly incarnation: number; texts: Map<string, string> }>();
+  private readonly last = new Map<NodeIdentity, { readonly incarnation: number; readonly fields: Fields }>();
 
   constructor(recorder: Recorder) {
     this.recorder = recorder;
   }
 
-  /** Compares the node's state with the one after its last handler. `inspect` returns it as plain data, or throws. */
+  /** Compares the node's state with the one after its last handler. `inspect` returns a copy of it as plain data, or throws. */
   record(node: NodeIdentity, inspect: () => unknown): void {
     if (node.id === this.recorder.hidden) return;
     const { incarnation } = node;
     const known = this.last.get(node);
-    const before = known?.incarnation === incarnation ? known.texts : undefined;
-    const texts = new Map<string, string>();
+    const before = known?.incarnation === incarnation ? known.fields : undefined;
+    const fields = fieldsOf(inspect);
     const changed: Record<string, unknown> = {};
-    for (const [name, value] of Object.entries(fieldsOf(inspect))) {
-      const text = textOf(value);
-      texts.set(name, text);
-      if (before?.get(name) !== text) changed[name] = value;
-    }
-    const gone = before === undefined ? [] : [...before.keys()].filter((name) => !texts.has(name));
-    this.last.set(node, { incarnation, texts });
+    for (const name of Object.keys(fields))
+      if (before === undefined || !Object.hasOwn(before, name) || !isEqual(before[name], fields[name]))
+        changed[name] = fields[name];
+    const gone = before === undefined ? [] : Object.keys(before).filter((name) => !Object.hasOwn(fields, name));
+    this.last.set(node, { incarnation, fields });
     if (before !== undefined && gone.length === 0 && Object.keys(changed).length === 0) return;
     this.all.push({
       n: this.recorder.trace.length,
@@ -39,16 +39,25 @@ export class StateHistory {
   }
 }
 
-function fieldsOf(inspect: () => unknown): Readonly<Record<string, unknown>> {
+function fieldsOf(inspect: () => unknown): Fields {
   try {
     const state = inspect();
     const hasFields = typeof state === "object" && state !== null && !Array.isArray(state);
-    return hasFields ? (state as Readonly<Record<string, unknown>>) : { state };
+    return hasFields ? (state as Fields) : { state };
   } catch (error) {
     return { ["inspect() failed" satisfies InspectFailed]: error instanceof Error ? error.message : String(error) };
   }
 }
 
-function textOf(value: unknown): string {
-  return JSON.stringify(value, (_key, inner: unknown) => (typeof inner === "bigint" ? `${inner}n` : inner)) ?? "";
+/** For plain data. The order of fields counts, as reports show it. */
+function isEqual(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null || Array.isArray(a) !== Array.isArray(b))
+    return false;
+  if (Array.isArray(a)) return a.length === (b as unknown[]).length && a.every((item, i) => isEqual(item, (b as unknown[])[i]));
+  const [names, others] = [Object.keys(a), Object.keys(b)];
+  return (
+    names.length === others.length &&
+    names.every((name, i) => name === others[i] && isEqual((a as Fields)[name], (b as Fields)[name]))
+  );
 }
