@@ -56,7 +56,8 @@ function workOf({ history, jobWork, healAtUs, endUs }: Recording, finder: StepFi
   const steps = finder.steps(firstUs, doneAtUs ?? (jobWork?.givenUp === undefined ? endUs : healAtUs), leadUs);
   // Steps show the end more exactly than a client that polls.
   const lastUs = steps.length > 0 ? Math.max(...steps.map((step) => step.lastUs)) : (doneAtUs ?? leadUs) - leadUs;
-  return { steps, firstSubmitUs: firstUs - leadUs, submitUs: timesUs[timesUs.length >> 1]!, endUs: lastUs };
+  const firstCommit = finder.commits.firstOf(submits[0]!.input["job"], submits[0]!.returnedAtUs);
+  return { steps, firstSubmitUs: firstUs - leadUs, submitUs: timesUs[timesUs.length >> 1]!, firstCommit, endUs: lastUs };
 }
 
 /** The reason, and lines of evidence and advice. */

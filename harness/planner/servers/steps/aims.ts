@@ -44,6 +44,8 @@ interface Place {
 const second = 1_000_000;
 /** A shorter gap before a step is no sleep. */
 const minSleepUs = second;
+/** After a kill during a submit, the client's retry must find the server again. */
+const restartUs = 20_000;
 const downTimeUs = (chance: Chance): number => 1_000 * chance.pick([20, 100, 500, 2_000]);
 
 const timesOf = ({ workers }: Step): number => workers.reduce((sum, [, times]) => sum + times, 0);
@@ -142,7 +144,7 @@ const columns: readonly Column[] = [
   { name: "refusal", aimAt: (step) => badResponseAt(step, [429, 503], 2 * second) },
 ];
 
-/** A submit often writes twice, as to a table and a queue. This kills the servers that take submits while they handle some, or just after. */
+/** A submit often writes twice, as to a table and a queue. This kills the servers that take submits after the first write, and at random times around later submits. */
 function killInSubmit({ scenario, work, durable }: AimContext): Aim[] {
   const role = scenario.policy.role ?? scenario.servers[0]!.role;
   const nodes = scenario.servers.flatMap(({ id, role: own, spare }) => (own === role && spare !== true ? id : []));
@@ -151,7 +153,12 @@ function killInSubmit({ scenario, work, durable }: AimContext): Aim[] {
     const submits = operations.filter(({ op }) => op.f === "submit");
     const timeOf = (atUs: number): number =>
       atUs + chance.between(Math.floor(work.submitUs / 4), Math.ceil(work.submitUs * 1.25));
-    return chance.some(submits, 3).map(({ atUs }) => timedKill(nodes, timeOf(atUs), 20_000));
+    const timed = (some: typeof submits): AimedFault[] => some.map(({ atUs }) => timedKill(nodes, timeOf(atUs), restartUs));
+    const [first] = submits;
+    if (first === undefined || work.firstCommit === undefined) return timed(chance.some(submits, 3));
+    const moment = { place: "after", ...work.firstCommit, nth: 1, fromUs: first.atUs } as const;
+    const later = submits.filter(({ atUs }) => atUs > first.atUs + 2 * work.submitUs);
+    return [{ ...timedKill(nodes, first.atUs + work.submitUs, restartUs), atUs: 0, moment }, ...timed(chance.some(later, 2))];
   };
   return [{ step: "submit", column: "kill after", fault: "kill", generate }];
 }

@@ -7,9 +7,11 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import { effectKind, momentOf, type Observer } from "../../../sim/index.ts";
+import type { Statement } from "../../../sim/model/trace.ts";
 import { type EffectRoutes, type EffectSource, effectOf } from "../../../sim/servers/stubs.ts";
 import { groupBy } from "../../../text/group-by.ts";
 import { routeOf } from "../../../text/route.ts";
+import { type CommitMoment, Commits } from "./commits.ts";
 
 /** Times are in µs from the beginning of the plan. */
 export interface Step {
@@ -31,6 +33,8 @@ export interface Work {
   readonly firstSubmitUs: number;
   /** The median time from a submit to its response. */
   readonly submitUs: number;
+  /** The statement with which the first submit has stored its job, if one has named the job. */
+  readonly firstCommit?: CommitMoment | undefined;
   /** When the last job was done. */
   readonly endUs: number;
 }
@@ -57,6 +61,7 @@ function commonRequest(occurrences: readonly Occurrence[]): string | undefined {
 }
 
 export class StepFinder {
+  readonly commits = new Commits();
   private readonly sources: StepSources;
   private readonly occurrences: Occurrence[] = [];
   /** By the name of each effect: its latest request. */
@@ -68,6 +73,7 @@ export class StepFinder {
 
   readonly observer: Observer = ({ id: node }, _handler, { count, kinds, subjects, details, numbers }, { atUs }) => {
     for (let i = 0; i < count; i++) {
+      if (kinds[i] === effectKind.statement) this.commits.add(node, subjects[i] as Statement, atUs);
       if (kinds[i] !== effectKind.send && kinds[i] !== effectKind.fact) continue;
       const { what, name } = momentOf(kinds[i]!, subjects[i], details[i], numbers[i]!)!;
       if (what === "fact") this.addFact(node, name, details[i], atUs);
