@@ -172,9 +172,9 @@ export class Plans implements SeedPlans {
   }
 
   /** Makes the planning runs that count the handlers and effects at which strategies can aim. */
-  protected countEvents(planOf = (seed: number): Plan => this.generated(seed)): EventCounts {
+  protected countEvents(planOf = (seed: number): Plan => this.generated(seed), runs = censusSeeds.length): EventCounts {
     const census = new Census();
-    for (const seed of censusSeeds) {
+    for (const seed of censusSeeds.slice(0, runs)) {
       const plan = planOf(seed);
       forReason("dry-run", () => record(this.forDryRuns(), seed, { plan, observer: census.begin() }));
     }

@@ -96,9 +96,12 @@ export class ServerPlans extends Plans {
 
   protected override generated(seed: number): Plan {
     const plan = super.generated(seed);
-    // Planning runs need not wait for late repeats.
-    if (this.followsWork) return { ...plan, watch: "short" };
-    return this.prepared.workload.runsCommands === true ? this.withCommands(plan, seed, {}) : plan;
+    return this.prepared.workload.runsCommands === true ? this.withCommands(plan, seed, {}) : this.withShortWatch(plan);
+  }
+
+  /** Planning runs need not wait for late repeats. */
+  private withShortWatch(plan: Plan): Plan {
+    return this.followsWork ? { ...plan, watch: "short" } : plan;
   }
 
   protected override complete(given: Plan, seed: number): Plan {
@@ -221,7 +224,9 @@ export class ServerPlans extends Plans {
   protected override countEvents(): EventCounts {
     if (this.hasSingleDryRun) return this.singleDryRun().counts;
     const planOf = (seed: number): Plan => postponed(this.generated(seed), this.startUp().leadUs);
-    return keptOnDisk(this.forDryRuns(), "profile", () => super.countEvents(planOf));
+    // With `effects`, all jobs take the same steps, and most seeds aim at those without any counts.
+    const runs = this.prepared.workload.facts === undefined ? undefined : 1;
+    return keptOnDisk(this.forDryRuns(), "profile", () => super.countEvents(planOf, runs));
   }
 
   /** The observer gets times that count from the readiness of the system. */
@@ -229,6 +234,6 @@ export class ServerPlans extends Plans {
     const { leadUs } = this.startUp();
     const earlier: Observer = (node, handler, effects, handled) =>
       observer(node, handler, effects, { ...handled, atUs: Math.max(0, handled.atUs - leadUs) });
-    super.observe(prepared, seed, postponed(plan, leadUs), leadUs === 0 ? observer : earlier);
+    super.observe(prepared, seed, postponed(this.withShortWatch(plan), leadUs), leadUs === 0 ? observer : earlier);
   }
 }
