@@ -6,6 +6,7 @@
 import type { PlannedFault } from "../../../faults/fault.ts";
 import { fewerServers, removeClients, removeServers, withOneClient } from "./cluster.ts";
 import { withAdoptedRequests } from "./final-requests.ts";
+import { hasFailingJob, keepFailingJob } from "./jobs.ts";
 import { leap } from "./leaps.ts";
 import {
   endEarlier,
@@ -71,6 +72,7 @@ export function minimise(search: Search, isPinned = false): void {
   if (search.prepared.world.policy.shrinkWorkUs !== undefined)
     search.reserveBudget(endShare, () => reduceServers(search, isPinned));
   else if (hasSlowReplicas(search)) search.reserveBudget(endShare, () => reduceReplicas(search));
+  else if (hasFailingJob(search)) search.reserveBudget(endShare, () => reduceJobs(search));
   else reduce(search, isPinned);
   search.allowLongRuns();
   search.allowEvents(2);
@@ -112,6 +114,17 @@ function reduceReplicas(search: Search): void {
   pinCrashes(search);
   search.whileProgressing(patience.times, () => removeIdleTime(search));
   tidyTimes(search);
+}
+
+/** One job and one fault are the usual result. They need no luck, and their times follow from the app's own timers. */
+function reduceJobs(search: Search): void {
+  const whole = search.place;
+  keepFailingJob(search);
+  if (search.best.plan.operations.length > 1) pinPlan(search);
+  toLocalMinimum(search);
+  if (isLong(search)) search.whileProgressing(patience.many, () => tryAlternatives(search, whole));
+  pinCrashes(search);
+  search.whileProgressing(patience.times, () => tidyTimes(search));
 }
 
 /** If final requests make the story long, moves them into the plan and shrinks that again. */

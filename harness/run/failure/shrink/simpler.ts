@@ -105,6 +105,8 @@ export function simplerOperations(search: Search): void {
   }
   // Other names and numbers may be none that the user's arbitraries generate.
   if (search.best.plan.operations.some(({ origin }) => origin !== undefined)) return;
+  // A story finds the statements of a job by its number, so that must stay unlike other numbers.
+  if (search.prepared.workload.facts !== undefined) return;
   // The operations of a script refer to each other, so their fields cannot be renamed one by one.
   if (search.prepared.workload.script === undefined) plainNames(search);
 }

@@ -85,6 +85,13 @@ it("finds a step without a key after ten minutes, tells the story of that order 
   expect((await type(folder, "replay", `out/a-${seed}/counterexample.yaml`)).out).toContain(`order ${order} was shipped twice`);
 });
 
+it("shrinks to the failing order, which keeps its number, in few runs", async () => {
+  writeFiles(folder, { "b.yaml": ["app: ./a.app.js", effects, tolerated, "runs: 6", "env: { NO_KEY: shipments }"].join("\n") });
+  const { out } = await type(folder, "run", "b.yaml", "--bail", "--workers", "1", "--out", "out");
+  const [, runs] = /order 100\d was shipped twice.* 3 operations -> 1, 1 fault -> 1, in (\d+) runs/s.exec(out) ?? [];
+  expect(Number(runs), out).toBeLessThan(40);
+});
+
 it("passes the correct server, and strikes each step with each fault that applies", async () => {
   const { status } = await run(effects, tolerated, "runs: 27", 'env: { MAIL: "yes" }');
   const [{ metrics }] = JSON.parse(readFileSync(join(folder, "out/summary.json"), "utf8")).campaigns;
