@@ -13,3 +13,12 @@ it("shows the statements whose text or result names the job, and not one that on
   const { acts: shown } = chooseJobEvents({ trace: [] } as unknown as TracedRun, acts, [], "1002");
   expect(shown.map(({ key }) => key)).toEqual(["EVALSHA add", "HSET order:1002 done 1"]);
 });
+
+it("shows the last read of a lost job", () => {
+  const acts = ["SET order:1002", "GET order:1002", "EXISTS order:1002", "GET order:1003"].map(
+    (text) => ({ kind: "statement", key: text, writes: text.startsWith("SET"), record: { kind: "statement", text } }) as Act,
+  );
+  const shown = (code: string): string[] =>
+    chooseJobEvents({ trace: [], violation: { code } } as unknown as TracedRun, acts, [], "1002").acts.map(({ key }) => key);
+  expect([shown("lost"), shown("repeated")]).toEqual([["SET order:1002", "EXISTS order:1002"], ["SET order:1002"]]);
+});

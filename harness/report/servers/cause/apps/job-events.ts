@@ -55,7 +55,9 @@ export function chooseJobEvents(
   const isShown = ({ record }: Act): boolean =>
     stated.some(({ record: fact }) => fact.node === record.node && fact.atUs === record.atUs);
   const isNotable = (act: Act): boolean => (act.kind === "call" ? act.isOdd || !isShown(act) : act.writes || act.isOdd);
-  const others = own.filter((act) => act.kind !== "stated" && isNotable(act));
+  // The last statement about a lost job often only reads, as when a retry finds the order and enqueues nothing.
+  const last = run.violation?.code === "lost" ? own.findLast(({ kind }) => kind === "statement") : undefined;
+  const others = own.filter((act) => act.kind !== "stated" && (isNotable(act) || act === last));
   // Retries look alike, so each text is shown at most twice.
   const distinct = others.filter((act, i) => others.slice(0, i).filter(({ key }) => key === act.key).length < 2);
   const few = distinct.length <= maxOtherActs ? distinct : [distinct[0]!, ...distinct.slice(1 - maxOtherActs)];
