@@ -32,5 +32,7 @@ export interface JobWork {
   readonly effects: readonly JobEffect[];
   /** When the last job of the plan was seen to be done. Absent if that is not known. */
   readonly doneAtUs?: number | undefined;
+  /** When the run had seen all jobs done. Restarted Linux servers may get further submits, whose jobs are not waited for. */
+  readonly settledAtUs?: number | undefined;
   readonly givenUp?: GivenUp | undefined;
 }

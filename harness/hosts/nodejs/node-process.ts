@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
+import { activity } from "../machine/activity.ts";
 import type { Crash } from "../machine/crash.ts";
 import type { Files } from "../machine/disk/files.ts";
 import { home } from "../machine/disk/folders.ts";
@@ -244,6 +245,7 @@ export class NodeProcess implements Process, Host {
   stateDeclared(name: string, data: object): void {
     this.machine.ctx.fact(name, data);
     this.machine.ctx.sometimes(name);
+    activity?.onFact(name);
   }
   calledOnFile(what: string): void {
     this.machine.ctx.calledOnFile(what);

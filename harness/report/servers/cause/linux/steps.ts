@@ -12,6 +12,7 @@ import type { Section } from "../../../cause/stall/index.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import type { OperationWords } from "../../../words/events.ts";
 import { count, visible } from "../../../words/text.ts";
+import { failingJobOf } from "../apps/job-events.ts";
 import type { Clue } from "./clue.ts";
 import { isPartOfRecreation } from "./container-stops.ts";
 import { rankDelays } from "./delays.ts";
@@ -166,6 +167,10 @@ function withinDisruption(run: TracedRun, ranked: Record<Kind, readonly CauseSte
 /** How lost writes may have come about. */
 const lossSteps = (run: TracedRun, focus: Focus): CauseStep[] => [...dataSourceSteps(run, focus), ...unreadDataSteps(run, focus)];
 
+/** A fact of a line follows it in the trace. */
+const isNew = ({ n }: CauseStep, given: readonly CauseStep[]): boolean =>
+  !given.some((step) => step.n === n + 1 && step.weight === "fact");
+
 function hasPeers({ history, trace }: TracedRun): boolean {
   const clients = new Set(history.map(({ client }) => client));
   return trace.filter(({ kind, node }) => kind === "start" && !clients.has(node)).length > 1;
@@ -194,8 +199,8 @@ export function serverSteps(
     ({ place }) => place,
   );
   const disturbances = [...ofKind("crash"), ...ofKind("outage"), ...relevantDelays.slice(0, 1)];
-  // A fact of a line follows it in the trace.
-  const isNew = ({ n }: CauseStep): boolean => !given.some((step) => step.n === n + 1 && step.weight === "fact");
+  // The story of a job follows that job alone, and shows each repetition of an effect.
+  const isOfJob = failingJobOf(run, options.named) !== undefined;
   const ranked: Record<Kind, readonly CauseStep[]> = {
     // The headline of a stall describes the operations that were open at the end.
     operations: given.filter(({ weight }) => weight === "operation").slice(0, isStall ? 1 : all),
@@ -203,12 +208,12 @@ export function serverSteps(
       given
         .filter(({ weight, n }) => weight !== "operation" && !isPartOfRecreation(run.trace, n))
         .map((step) => withCrashDescription(run, step)),
-      ({ who, text }) => `${who} ${text}`,
+      ({ n, who, text }) => (isOfJob ? String(n) : `${who} ${text}`),
     ),
-    preceding: precedingSteps(run, words, options),
+    preceding: isOfJob ? [] : precedingSteps(run, words, options),
     stall: isStall ? stepsOf(rankStallOperations(run, words, focus)) : [],
-    requests: requestSteps(run, words, focus, [...stepsOf(disturbances), ...facts, ...options.roles]),
-    others: run.plan.operations.length <= fewOperations ? stepsOf(rankOtherOperations(run, words, focus)) : [],
+    requests: isOfJob ? [] : requestSteps(run, words, focus, [...stepsOf(disturbances), ...facts, ...options.roles]),
+    others: !isOfJob && run.plan.operations.length <= fewOperations ? stepsOf(rankOtherOperations(run, words, focus)) : [],
     needed: isSmall ? stepsOf(faults) : [],
     damage: stepsOf(ofKind("damage")),
     crashes: stepsOf(ofKind("crash")),
@@ -219,8 +224,8 @@ export function serverSteps(
     delays: stepsOf(relevantDelays).slice(0, ofKind("crash").some(({ isRelevant }) => isRelevant) ? 1 : all),
     maintenance: stepsOf(maintenance),
     platform: [...starts.others, ...platform.others],
-    logs: logs.filter((step) => isNew(step) && !starts.quoted.has(step.n)),
-    facts: facts.filter(isNew),
+    logs: logs.filter((step) => isNew(step, given) && !starts.quoted.has(step.n)),
+    facts: facts.filter((step) => isNew(step, given)),
   };
 
   const maintenanceInFocus = maintenance.filter(({ step }) => step.atUs >= focus.fromUs);

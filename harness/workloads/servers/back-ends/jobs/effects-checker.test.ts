@@ -10,7 +10,9 @@ const checker = effectsChecker({ effects: ["charged", "shipped"], field: "order"
 /** Job 1 is submitted with this outcome. An effect is written as "charged 1". */
 function judge(outcome: RecordedOperation["outcome"], written: readonly string[], isGivenUp = true): string {
   const effects = written.map((one, atUs) => ({ name: one.split(" ")[0]!, job: one.split(" ")[1], atUs }));
-  const history = [{ id: "o1", client: "c1", input: { f: "submit", job: 1 }, outcome } as unknown as RecordedOperation];
+  const history = [
+    { id: "o1", client: "c1", input: { f: "submit", job: 1 }, outcome, invokedAtUs: 0 } as unknown as RecordedOperation,
+  ];
   const givenUp = isGivenUp ? ({ reason: "idle", waitedUs: 0, events: 0 } as const) : undefined;
   const run = { trace: [], effects: new Map(), digest: "", events: 0, healAtUs: 0, endUs: 9 };
   const finding = checker.judge({ ...run, history, jobWork: { effects, givenUp } });

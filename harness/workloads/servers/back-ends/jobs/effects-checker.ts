@@ -89,7 +89,9 @@ export function effectsChecker(settings: EffectSettings): Checker {
       const [wrong] = jobs.flatMap((job) => wrongEffectsOf(job, names)).sort((a, b) => a.atUs - b.atUs);
       const problem = wrong ?? findLost(jobs, names, recording);
       if (problem !== undefined) return violationOf(problem, name, field, recording);
-      if (jobs.every((job) => !isAccepted(job) || missingEffectOf(job, names) === undefined))
+      const settledAtUs = recording.jobWork?.settledAtUs ?? Number.POSITIVE_INFINITY;
+      const awaited = jobs.filter((job) => isAccepted(job) && job.submit!.invokedAtUs < settledAtUs);
+      if (awaited.every((job) => missingEffectOf(job, names) === undefined))
         return { verdict: "valid", sentence: "Every job that was accepted had each effect once." };
       return { verdict: "unknown", sentence: "The run ended before all accepted jobs were done.", code: "not-answered" };
     },

@@ -30,6 +30,7 @@ export class EffectsDriver implements Partial<RunDriver> {
   private readonly context: DriverContext;
   private readonly effects: JobEffect[] = [];
   private late: LateJobs | undefined;
+  private settledAtUs: number | undefined;
 
   constructor(settings: EffectSettings, cluster: Cluster, context: DriverContext) {
     this.settings = settings;
@@ -56,12 +57,13 @@ export class EffectsDriver implements Partial<RunDriver> {
     if (settled.waitingClients.length > 0) return settled;
     late.wait(progress);
     this.watch();
+    if (!this.isOver()) this.settledAtUs = cluster.nowUs;
     return { ...settled, observations: [...(settled.observations ?? []), ...this.lateJobs(healedUs)] };
   }
 
   record(): ReturnType<RunDriver["record"]> {
     const doneAtUs = largest(this.plannedJobs().map(doneAtUsOf));
-    return { jobWork: { effects: [...this.effects], doneAtUs, givenUp: this.late?.givenUp } };
+    return { jobWork: { effects: [...this.effects], doneAtUs, settledAtUs: this.settledAtUs, givenUp: this.late?.givenUp } };
   }
 
   private watch(): void {
