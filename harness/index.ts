@@ -15,7 +15,7 @@ export {
   invariant,
   type Sighting,
 } from "./check/invariants/index.ts";
-// This one takes the place of the function of that name above, and also accepts recorded events.
+// This export replaces the function of the same name above. It also accepts recorded events.
 export { checkLinearizable } from "./check/judge-events.ts";
 export type { Cluster, Fault, PlannedFault, Traits } from "./faults/fault.ts";
 export { faults } from "./faults/index.ts";
@@ -42,15 +42,16 @@ export { type SimpleWorkload, simpleWorkload } from "./workloads/simple.ts";
 export type { Op, PlannedOperation, Workload } from "./workloads/workload.ts";
 export type { Expectation, Plan, Scenario } from "./worlds/scenario.ts";
 
-/** The results of several scenarios, with those that did not run. */
+/** The results of several scenarios, including the scenarios that did not run. */
 export type Suite = SuiteOf<Scenario>;
 
 const registry = new URL(`./registry.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url).href;
 
 /**
- * Runs all scenarios of a file, a folder or a glob in this thread, with what they name by path: one campaign for each case, in
- * order. For tests: `expect(campaign.verdict).toBe("as expected")`.
- * @throws an Error with a sentence about the file, also if its real processes need a sandbox and none works
+ * Runs all scenarios of a file, a folder or a glob in this thread, and loads the files that they refer to by path. Returns one
+ * campaign for each case, in order. In a test, write `expect(campaign.verdict).toBe("as expected")`.
+ * @throws an Error that describes a problem with the file, or if the scenario's real processes need a sandbox and no sandbox
+ * works
  */
 export const runScenarios = (path: string | URL, options?: RunFilesOptions): Promise<readonly Campaign[]> =>
   runFiles(registry, path, options);

@@ -1,4 +1,6 @@
-/** seedquake in vitest: every scenario a test, and a matcher for the histories that users' own tests record. */
+/**
+ * The vitest integration: it registers each scenario as a test, and adds a matcher for the histories that users' tests record.
+ */
 
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
@@ -32,26 +34,29 @@ import { fullName, type Scenario } from "./worlds/scenario.ts";
 const registry = new URL("./registry.js", import.meta.url).href;
 
 export interface ScenarioTests extends IsolationOption {
-  /** Default 1. */
+  /** The first seed. Default: 1. */
   readonly seed?: number;
-  /** Instead of the scenario's own number. */
+  /** Overrides the scenario's number of runs. */
   readonly runs?: number;
-  /** Worker threads of each test; default 1, as vitest runs files beside each other. Results do not depend on it. */
+  /**
+   * The number of worker threads for each test. Default: 1, because vitest runs files in parallel. Results do not depend on this
+   * number.
+   */
   readonly workers?: number;
-  /** Where the reports of failures go; default "reports". */
+  /** The folder for the reports of failures. Default: "reports". */
   readonly out?: string;
-  /** How long one scenario may take; default 5 minutes. */
+  /** How long one scenario may take, in ms. Default: 5 minutes. */
   readonly timeoutMs?: number;
   /** A file of known failures, which do not fail a test. `seedquake run --baseline <file> --update-baseline` writes it. */
   readonly baseline?: string | URL;
 }
 
 /**
- * Registers every scenario (every case of it) of files, folders or globs as a test:
+ * Registers a test for each case of each scenario in the given files, folders or globs:
  *
  *     await scenarios(new URL("./scenarios", import.meta.url));
  *
- * A test fails with the story of the violation and the command that repeats it; its report is attached.
+ * A test fails with the story of the violation and the command that reproduces it. The report is attached to the test.
  * @throws ScenarioError, LoadError, BaselineError, NoSandboxError or UserModuleError, with a sentence about the file
  */
 export async function scenarios(paths: string | URL | readonly (string | URL)[], options: ScenarioTests = {}): Promise<void> {
@@ -60,7 +65,7 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
   const gate = gateOf(options);
   const files = findScenarioFiles(asked);
   const catalogue = await catalogueFor(registry, files, false, true, consentOf(options));
-  // As on the command line, a live scenario runs only where its very file is named.
+  // As on the command line, a live scenario runs only if its file is named explicitly.
   const isNamed = (file: string): boolean => asked.some((path) => relative(path, file) === "");
   const byFile = inOrder(files).map((file) => [file, readAny(file, catalogue)] as const);
   for (const [file, all] of byFile) if (isNamed(file)) checkRealProcesses(all, catalogue);
@@ -73,7 +78,7 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
         test.skipIf(isLeftOut)(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate, signal }) => {
           executor ??= openExecutor({ workers: options.workers ?? 1, registry, own: catalogue.own });
           const own = executor;
-          // A test that has timed out interrupts its executor, so the next one needs another.
+          // A test that has timed out interrupts its executor, so the next test needs a new executor.
           signal.addEventListener("abort", () => {
             if (executor === own) executor = undefined;
           });
@@ -154,15 +159,18 @@ function failureAt({ file, line }: Scenario, message: string): Error {
 }
 
 export interface LinearizableOptions {
-  /** What the object holds at first, instead of the model's own. */
+  /** The initial state of the object. Overrides the model's initial state. */
   readonly initial?: unknown;
-  /** Steps that the search may take; default 10,000,000. Then the verdict is unknown, and the assertion fails. */
+  /**
+   * The maximum number of steps for the search. Default: 10,000,000. If the search needs more, the verdict is unknown and the
+   * assertion fails.
+   */
   readonly steps?: number;
 }
 
 const usualSteps = 10_000_000;
 
-/** How a test says what the command line has switches for. */
+/** The options that a test writes in place of the command line's flags. */
 const inCode = { initial: (value: string) => `{ initial: ${value} }`, nil: "" };
 
 function modelOf(model: string | Model, { initial }: LinearizableOptions): Model {
@@ -201,7 +209,7 @@ expect.extend({
       throw new Error(`toBeLinearizable: ${error.message}`);
     }
     const { verdict } = judged.judgement;
-    // What could not be decided is neither: it fails, whichever of the two was asked for.
+    // An undecided history fails the assertion, both with and without `.not`.
     const pass = verdict === "unknown" ? this.isNot : verdict === "valid";
     const lines = verdict === "valid" ? ["  An ordering explains every response."] : explanation(judged, false, inCode);
     return {
@@ -214,8 +222,8 @@ expect.extend({
 
 interface LinearizableMatcher {
   /**
-   * Whether an ordering that respects real time explains every result. Takes a HistoryRecorder, or events in Jepsen's words; the model is one
-   * of ours by name, or one's own.
+   * Asserts that an ordering that respects real time explains every result. Takes a HistoryRecorder, or events in Jepsen's
+   * format. `model` is the name of an included model, or a custom model.
    */
   toBeLinearizable(model: string | Model, options?: LinearizableOptions): void;
 }

@@ -3,22 +3,24 @@
  *
  * ## The problem
  *
- * Workers finish in any order, a journal may already have some of the seeds, other machines may own others, and a run or the clock may
- * end the campaign at any point. Yet a fixed number of seeds must give the same result with one worker as with a hundred.
+ * Workers finish in any order, a journal may already have some of the seeds, other machines may own other seeds, and a run or the
+ * clock may end the campaign at any point. Yet a fixed number of seeds must give the same result with one worker as with a
+ * hundred.
  *
  * ## Terms
  *
- * - The *index* of a run is its seed minus the base seed. A *stretch* is a range of indexes, and a *batch* is the task that runs one.
- * - A batch is *pending* from when it is handed out until its runs are counted. seed-queue.ts keeps the pending batches, and pace.ts
- *   chooses how long they are and how many may be pending.
- * - A run *ends* the campaign if no later one should count: the first failure under `--bail`, or a handler that never returns.
+ * - The *index* of a run is its seed minus the base seed. A *stretch* is a range of indexes, and a *batch* is the task that runs
+ *   a stretch.
+ * - A batch is *pending* from when it is handed out until its runs are counted. seed-queue.ts keeps the pending batches, and
+ *   pace.ts chooses how long they are and how many may be pending.
+ * - A run *ends* the campaign if no later run should count: the first failure under `--bail`, or a handler that never returns.
  * - With a queue of other machines, a batch comes back as a *tally*, which has only the totals of its runs.
  *
  * ## Invariants
  *
  * 1. Runs are counted in the order of their seeds, and each at most once. `SeedQueue` asserts this.
- * 2. No run counts after one that has ended the campaign, even if a worker has finished it.
- * 3. The journal gets exactly the runs that were counted, so that a resumed campaign runs exactly the others.
+ * 2. No run counts after a run that has ended the campaign, even if a worker has finished it.
+ * 3. The journal gets exactly the runs that were counted, so that a resumed campaign runs exactly the remaining seeds.
  * 4. The clock (clock.ts) decides only whether another batch is handed out. It changes no run.
  *
  * ## An example
@@ -26,14 +28,15 @@
  * Two workers run 400 seeds with `--bail`, and seed 70 fails. Batches have 50 seeds, and four may be pending.
  *
  * 1. Seeds 1-50, 51-100, 101-150 and 151-200 are handed out. The workers begin with the first two.
- * 2. The second worker stops at seed 70, and goes on with 101-150. Nothing is counted yet, because the oldest batch is still running.
+ * 2. The second worker stops at seed 70, and goes on with 101-150. Nothing is counted yet, because the oldest batch is still
+ * running.
  * 3. Seeds 1-50 come back, and are counted and written to the journal. Seeds 201-250 are handed out.
  * 4. Seeds 51-70 are counted, and the last of them ends the campaign. The pending batches are dropped, whatever they have found.
  *
- * The campaign has 70 runs, as it would with one worker. With `--time` and without `--bail`, step 4 would stop the clock instead, take the
- * pending batches back, shrink seed 70 on all workers, and then hand out the seeds from 101 on again.
+ * The campaign has 70 runs, as it would with one worker. With `--time` and without `--bail`, step 4 would stop the clock instead,
+ * take the pending batches back, shrink seed 70 on all workers, and then hand out the seeds from 101 on again.
  *
- * What Linux servers add to these steps comes through `SeedSteps`. For a protocol, those do nothing.
+ * Linux servers add to these steps through `SeedSteps`. For a protocol, the `SeedSteps` do nothing.
  */
 
 import type { Run } from "../run/run.ts";
@@ -54,7 +57,7 @@ import { isLastRun } from "./tally.ts";
 import type { CampaignTotals } from "./totals.ts";
 import { meetsItsExpectation } from "./verdict.ts";
 
-/** What the batches and the rest of the campaign loop work on. */
+/** The state that the batches share with the rest of the campaign loop. */
 export interface Work extends SeedSetting {
   readonly shrinker: Shrinker;
   readonly seedSteps: SeedSteps;
@@ -74,9 +77,9 @@ export class Batches {
   private readonly isFruitlessEnd: (run: Run) => boolean;
   /** A tally does not say which runs were fruitless, so with other machines the first runs are made here. */
   private readonly localRuns: number;
-  /** With `slice`, the campaign ends as soon after this many runs as it meets its expectation. */
+  /** With `slice`, the campaign ends as soon as it has made this many runs and meets its expectation. */
   private readonly minRuns: number;
-  /** How many groups of failures `totals` had when they were last looked at. */
+  /** The number of failure groups that `totals` had at the last check. */
   private groups = 0;
   /** Whether a run without a violation has exceeded a limit. */
   private exceedsLimit = false;
@@ -99,13 +102,13 @@ export class Batches {
   }
 
   /**
-   * Adds the runs that the journal lacks to `totals`, in order. If one of them ends the campaign, returns the index behind it.
-   * `failedStart` takes the place of the first seed.
+   * Adds the runs that the journal lacks to `totals`, in order. If a run ends the campaign, returns the index after that run.
+   * `failedStart` replaces the run of the first seed.
    */
   *run(failedStart: Run | undefined): Steps<number | undefined> {
     const { queue } = this;
     yield* this.shrinkNewFailures();
-    // A failed start usually ends the campaign, so no seed begins beside it.
+    // A failed start usually ends the campaign, so no other seed starts at the same time.
     if (failedStart === undefined) this.handOut();
     else queue.replaceFirst(() => [failedStart]);
     let end: number | undefined;
@@ -131,7 +134,7 @@ export class Batches {
     while (queue.length < pace.ahead(this.standing) && mayGoOn()) if (!queue.handOut((stretch) => this.submit(stretch))) break;
   }
 
-  /** However short the time is, a new campaign makes its first runs. */
+  /** A new campaign always makes its first runs, however short the time limit is. */
   private get ignoresTime(): boolean {
     const { clock, seedSteps } = this.work;
     return clock.earlierMs === 0 && this.queue.handedOut <= Math.max(seedSteps.certainSeeds, this.localRuns);
@@ -143,7 +146,7 @@ export class Batches {
     return { workers: dispatch.workers, submitted: this.queue.handedOut, done: totals.runs, elapsedMs };
   }
 
-  /** Leaves out the seeds of other shards, and those that the journal has. */
+  /** Skips the seeds of other shards, and the seeds that the journal already has. */
   private stretchesFrom(start: number): Generator<Stretch, undefined> {
     const { shard, turn = 0, hasLongSlices, journal } = this.options;
     const { dispatch, seeds } = this.work;
@@ -182,7 +185,9 @@ export class Batches {
 
   // Counting
 
-  /** Waits for a batch, and adds it to the totals and the journal. Returns the index behind the run that ends the campaign, if one does. */
+  /**
+   * Waits for a batch, and adds it to the totals and the journal. If a run ends the campaign, returns the index after that run.
+   */
   private *count(stretch: Stretch, pending: BatchResult): Steps<number | undefined> {
     const result = (yield* wait(pending)) ?? [];
     this.queue.assertCountedOnce(stretch, Array.isArray(result) ? result.length : result.part.runs);
@@ -237,7 +242,10 @@ export class Batches {
     yield* this.shrinkNewFailures();
   }
 
-  /** With a time limit, the user should not have to wait for the end. So the first failure of each group is shrunk at once, and the clock stops. */
+  /**
+   * With a time limit, the user should not have to wait for the end of the campaign. So the first failure of each group is shrunk
+   * immediately, and the clock is paused meanwhile.
+   */
   private *shrinkNewFailures(): Steps<void> {
     const { shrinker, totals, seeds, clock } = this.work;
     if (clock.limitMs === undefined || seeds.bail || this.options.interrupted?.() === true || clock.isOver) return;
@@ -250,7 +258,7 @@ export class Batches {
     for (const [seed, run] of shrunk) this.writer?.addShrunk(seed, run);
   }
 
-  /** Waits until the workers have given up the batches that are no longer needed. */
+  /** Waits until the workers have abandoned the batches that are no longer needed. */
   private *dropBatches(): Steps<void> {
     const { dispatch } = this.work;
     if (dispatch.dropBatches !== undefined) yield* wait(dispatch.dropBatches());

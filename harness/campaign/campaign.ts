@@ -19,21 +19,21 @@ import type { CoveredFile } from "./servers/coverage.ts";
 
 export type { Failure };
 
-/** What came of one scenario. */
+/** The result of one scenario. */
 export interface Campaign {
   readonly scenario: Scenario;
   readonly baseSeed: number;
   readonly verdict: "as expected" | "violation" | "not found" | "inconclusive" | "unknown" | "interrupted";
-  /** Why, as `seedquake explain` knows it. */
+  /** The reason for the verdict, as a code for `seedquake explain`. */
   readonly code?: Code;
   /** Further codes that the reason names, such as why a run could not be judged. */
   readonly moreCodes?: readonly Code[];
-  /** Why, in a sentence. */
+  /** The reason for the verdict, as a sentence. */
   readonly reason: string;
   /** Every reason for which the runs prove too little, even if something worse decides the verdict. Absent for a pass. */
   readonly shortfalls?: readonly { readonly code: Code; readonly reason: string; readonly subjects?: readonly string[] }[];
   readonly runs: number;
-  /** How many runs were planned, if `--time` ended the campaign before that and it found no violation. */
+  /** How many runs were planned, if `--time` ended the campaign early and the campaign found no violation. */
   readonly cutShortOf?: number | undefined;
   readonly valid: number;
   readonly invalid: number;
@@ -41,69 +41,90 @@ export interface Campaign {
   readonly events: number;
   readonly virtualUs: number;
   readonly operations: { readonly asked: number; readonly ok: number; readonly fail: number; readonly info: number };
-  /** By the fault item's id (not the planned fault's): planned how often, with an effect how often, effects in all. */
+  /**
+   * By the id of the fault item (not of the planned fault): how often the fault was planned, how often it had an effect, and the
+   * total number of effects.
+   */
   readonly effects: Readonly<Record<string, { readonly planned: number; readonly effective: number; readonly effects: number }>>;
   /** Every goal of the protocol, and in how many runs it was reached. */
   readonly goals: Readonly<Record<string, number>>;
-  /** What the limited figures came to, by the limit's name: microseconds, or a count. */
+  /** The measured value of each limited figure, by the limit's name: microseconds, or a count. */
   readonly figures: Readonly<Record<string, number>>;
   readonly metrics: CampaignMetrics;
-  /** With `observe`: how each alert fared, and when clients suffered although none fired. */
+  /** With `observe`: how each alert performed, and when clients were affected although no alert fired. */
   readonly alerts?: Scores;
   readonly failures: readonly Failure[];
-  /** Runs among `unknown` that looked like a known stall after a short wait. Absent if there are none. */
+  /** The runs counted in `unknown` that looked like a known stall after a short wait. Absent if there are none. */
   readonly unconfirmedStalls?: readonly UnconfirmedStalls[];
-  /** Only under a time limit. */
+  /** Present only in a campaign with a time limit. */
   readonly discoveries?: Discoveries;
-  /** With a baseline: how the failures compare with its known bugs, by their seeds. Absent for those that were not compared. */
+  /**
+   * With a baseline: how each failure compares with the baseline's known bugs, by the failure's seed. Failures that were not
+   * compared have no entry.
+   */
   readonly evidence?: ReadonlyMap<number | string, FailureEvidence>;
-  /** With a baseline: all that its failing runs violate. */
+  /** With a baseline: everything that the campaign's failing runs violate. */
   readonly findings?: readonly SampledFinding[];
-  /** With a baseline: the ids of the faults that had an effect once the failing runs went on. */
+  /** With a baseline: the ids of the faults that had an effect when the failing runs were continued. */
   readonly laterEffects?: ReadonlySet<string>;
   /** With an update of a baseline: the bugs that are not shown to be fixed, by the counterexample or else the seeds of their entries. */
   readonly stillFailing?: ReadonlyMap<Example | RecordedSeeds, RemainingBug>;
-  /** With a baseline: set if the entries of its scenario are too old to be compared with its failures. */
+  /** With a baseline: set if the baseline's entries for this scenario are too old to be compared with the campaign's failures. */
   readonly hasOutdatedEntries?: true;
   readonly findingNotes?: readonly FindingNote[];
-  /** With a baseline that has other seeds: set if those were run again, and have given exactly the recorded runs. */
+  /** With a baseline that has other seeds: set if those seeds were run again and gave exactly the recorded runs. */
   readonly isUnchanged?: true;
   /** With a baseline: what the counterexamples of executables do now, for known bugs that no seed has shown. */
   readonly searches?: ReadonlyMap<Example, Reproduction | Unusable>;
-  /** With a baseline that has other seeds: the figures that those give now. */
+  /** With a baseline that has other seeds: the figures that those seeds give now. */
   readonly remeasured?: Remeasured;
   /** Invariants whose monitors observed no fact, message or response in any run; absent when there is none. */
   readonly silent?: readonly string[];
   /** What checkers want the user to know, such as which operations of an API never succeeded. */
   readonly notes?: readonly string[];
-  /** What an acknowledged write had, or else what the built-in client asks for. One of `notes` has it too. */
+  /**
+   * The guarantee that an acknowledged write had, or else the guarantee that the built-in client requests. It also appears in
+   * `notes`.
+   */
   readonly guarantee?: string;
-  /** Routine notes on how far the search went. Reports have them among the notes, and the console only with `--verbose`. */
+  /**
+   * Routine notes on how far the search went. Reports list them with the notes, and the console prints them only with
+   * `--verbose`.
+   */
   readonly statistics?: readonly string[];
-  /** What its runs have observed, with the class of each. The most frequent ones are also in `notes`, as sentences. */
+  /**
+   * The observations of the campaign's runs, each with its class. The most frequent observations also appear in `notes`, as
+   * sentences.
+   */
   readonly observations?: readonly (Classified & CountedObservation)[];
   /** With the workload `api`: which operations, pairs and interleavings were tested. */
   readonly coverage?: Coverage;
   /** For Go roles: in how many runs each block of their code ran. */
   readonly codeCoverage?: readonly CoveredFile[];
-  /** In how many runs more durable state was destroyed than the protocol tolerates, and what was in the first of them. */
+  /**
+   * The number of runs that destroyed more durable state than the protocol tolerates, and what was destroyed in the first of
+   * these runs.
+   */
   readonly exceeded?: { readonly runs: number; readonly seed: number; readonly sentence: string };
   /**
-   * A bug that fails one in so many runs, or more, would have shown in this campaign with this certainty. Only of runs without a violation that are
-   * generated independently.
+   * A bug that fails at least one in `oneIn` runs would have appeared in this campaign with a certainty of `certaintyPercent`.
+   * Present only if the runs have no violation and are generated independently.
    */
   readonly thoroughness?: { readonly oneIn: number; readonly certaintyPercent: number } | undefined;
-  /** If a bug is still hidden, so many further seeds find it with this chance. Only beside `thoroughness`. */
+  /**
+   * If a bug is still hidden, `seeds` further seeds find it with a probability of `findPercent`. Present only together with
+   * `thoroughness`.
+   */
   readonly forecast?: { readonly seeds: number; readonly findPercent: number; readonly behaviours: number } | undefined;
   /** How many different runs there were, by their digests. */
   readonly distinct: Distinct;
-  /** The digests of all runs with their seeds, added up: the same however the seeds were divided among machines. */
+  /** The sum of the digests of all runs with their seeds. It does not depend on how the seeds were divided among machines. */
   readonly digest: string;
-  /** The only place for wall-clock time. It excludes waiting for workers that were busy with another scenario. */
+  /** The only field that contains wall-clock time. The time excludes waiting for workers that were busy with another scenario. */
   readonly timing: {
     readonly wallMs: number;
     readonly workers: number;
-    /** What the workers of this command have simulated. It depends on their number and on the cache. */
+    /** What the workers of this command have simulated. It depends on the number of workers and on the cache. */
     readonly simulations?: SimulationCosts;
   };
 }
@@ -124,9 +145,9 @@ export type Gaps = Pick<Campaign, "runs" | "unknown" | "unconfirmedStalls" | "sh
 export type Outcome = Pick<Campaign, "runs" | "valid" | "invalid" | "operations" | "effects" | "metrics" | "failures"> &
   Pick<Campaign, "notes" | "coverage">;
 
-/** The notes that a kind of system adds, by their place among the others. */
+/** The notes that a kind of system adds, by their place among the other notes. */
 export interface KindNotes extends Pick<Campaign, "guarantee" | "statistics"> {
-  /** They say that the runs have missed their target. */
+  /** Notes that say that the runs have missed their target. */
   readonly first?: readonly string[];
   readonly onClient?: readonly string[];
   readonly onSearch?: readonly string[];
@@ -138,9 +159,9 @@ export interface UnconfirmedStalls {
   /** The first seed with that failure, which was confirmed. */
   readonly likeSeed: number;
   readonly runs: number;
-  /** The lowest thousand, ascending. */
+  /** The lowest 1,000 seeds, in ascending order. */
   readonly seeds: readonly number[];
-  /** Set if a run that looked the same has turned out differently with the full wait. A baseline then does not cover these. */
+  /** Set if a run that looked the same had a different result after the full wait. A baseline then does not cover these runs. */
   readonly isRefuted?: true;
 }
 
@@ -149,7 +170,7 @@ export interface SkippedScenario<Left = ScenarioHead> {
   readonly scenario: Left;
   /** What is missing and what to do, without a full stop. */
   readonly reason: string;
-  /** It had to run, so the suite does not pass. */
+  /** Whether the scenario had to run, so that the suite does not pass. */
   readonly isError: boolean;
   /** Whether `--no-fail-on-skip` accepts the skip. */
   readonly isOptional?: boolean;
@@ -160,14 +181,23 @@ export interface Suite<Left = ScenarioHead> {
   readonly campaigns: readonly Campaign[];
   readonly baseSeed: number;
   readonly interrupted: boolean;
-  /** From the begin of the first campaign to the end of the last; less than their sum, as the next one begins while failures are made small. */
+  /**
+   * The time from the start of the first campaign to the end of the last, in ms. It is less than the sum of the campaigns' times,
+   * because the next campaign starts while failures are being shrunk.
+   */
   readonly wallMs?: number;
-  /** The CPU time of the command until then, with its simulated processes. Absent where other machines have made runs. */
+  /**
+   * The CPU time that the command used until the last campaign ended, including its simulated processes, in ms. Absent if other
+   * machines have made runs.
+   */
   readonly cpuMs?: number;
-  /** Scenarios that were asked for and did not get their turn: the suite was interrupted, or ended early. Absent: none. */
+  /**
+   * The scenarios that were requested but did not start, because the suite was interrupted or ended early. Absent if there are
+   * none.
+   */
   readonly notRun?: readonly Left[];
   /** Absent if there are none. */
   readonly skipped?: readonly SkippedScenario<Left>[];
-  /** sha256 of the code of the user's own files, when scenarios name some. */
+  /** The SHA-256 hash of the code in the user's own files, if the scenarios name any. */
   readonly own?: string;
 }

@@ -12,8 +12,9 @@ import { runCampaign } from "./run-campaign.ts";
 
 export interface IsolationOption {
   /**
-   * `false` starts real processes without a sandbox, as `--no-isolation` does. Use it only on a machine that holds nothing of value, such
-   * as a CI job. Default: they run in the sandbox, and where none works, an error is thrown before anything starts.
+   * `false` starts real processes without a sandbox, as `--no-isolation` does. Use it only on a machine that holds nothing of
+   * value, such as a CI job. By default the processes run in the sandbox, and if no sandbox works, an error is thrown before
+   * anything starts.
    */
   readonly isolation?: boolean;
 }
@@ -23,8 +24,9 @@ export type RunFilesOptions = InProcessOptions & IsolationOption;
 export const consentOf = ({ isolation }: IsolationOption): Consent | undefined => (isolation === false ? "option" : undefined);
 
 /**
- * Runs all scenarios of a file, a folder or a glob, with what they name by path: one campaign for each case, in order.
- * Live scenarios run only where `path` is their very file. `registry` is the module that exports `protocols` and `workloads`.
+ * Runs all scenarios of a file, a folder or a glob, and loads the files that they refer to by path. Returns one campaign for each
+ * case, in order. A live scenario runs only if `path` names its file explicitly. `registry` is the module that exports
+ * `protocols` and `workloads`.
  * @throws ScenarioError, LoadError, NoSandboxError or UserModuleError, with a sentence about the file
  */
 export async function runFiles(

@@ -9,13 +9,13 @@ import { TaskRunner } from "./executors/task-runner.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
 
 export interface InProcessOptions {
-  /** Default 1. */
+  /** The first seed. Default: 1. */
   readonly baseSeed?: number;
-  /** Instead of the scenario's own number. */
+  /** Overrides the scenario's number of runs. */
   readonly runs?: number;
-  /** End at the first violation. */
+  /** Whether to stop at the first violation. */
   readonly bail?: boolean;
-  /** Runs that shrinking may take for each violation; 0 leaves the plans as they are. */
+  /** The maximum number of runs for shrinking each violation. With 0, plans are not shrunk. */
   readonly shrinkBudget?: number;
 }
 
@@ -23,7 +23,9 @@ export function campaignOptions({ baseSeed = 1, runs, bail, shrinkBudget }: InPr
   return { baseSeed, runs, bail, shrinkRuns: shrinkBudget };
 }
 
-/** Runs a scenario's seeds one after the other, repeats some to check that they are deterministic, and shrinks its failures. */
+/**
+ * Runs a scenario's seeds one after the other, reruns some seeds to check that they are deterministic, and shrinks its failures.
+ */
 export function runInProcess(scenario: Scenario, catalogue: Catalogue, options: InProcessOptions = {}): Campaign {
   const runner = new TaskRunner(catalogue);
   const dispatch: Dispatch = {

@@ -26,7 +26,7 @@ export type { CampaignOptions, Progress } from "./options.ts";
 
 function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail, runsAll, shard, journal }: CampaignOptions): Seeds {
   const own = extent(scenario);
-  // Counterexamples and regressions name their seeds, and no option changes those.
+  // Counterexamples and regressions name their seeds, and no option changes those seeds.
   const named = scenario.from ?? scenario.explicit?.seed;
   const asked = runs ?? (timeMs === undefined ? own.runs : unlimited);
   return {
@@ -39,17 +39,18 @@ function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail, runsAll, sh
 
 /** The steps of one scenario's campaign. `text/run-reasons.ts` names the simulations that its steps make. */
 export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Campaign> {
-  // Prepare: choose the seeds, and leave out those that the journal has.
+  // Prepare: choose the seeds, and skip the seeds that the journal already has.
   const state = yield* beginCampaign(dispatch, prepared, options);
   const { batches, seedSteps, shrinker, totals } = state;
 
-  // Dry run: start Linux servers without faults, and learn what they do when they are healthy. A protocol has none.
+  // Dry run: start Linux servers without faults, and learn what they do when they are healthy. A protocol has no dry run.
   const failedStart = batches === undefined ? undefined : yield* seedSteps.dryRun();
 
-  // Seeds: run and judge their plans. With a time limit, a new failure gets the later steps at once.
+  // Seeds: run and judge their plans. With a time limit, a new failure goes through the later steps immediately.
   const ran = yield* runSeeds(state, failedStart, options);
 
-  // Confirm: prepare the task that shrinks each failure. That of Linux servers first runs again, and must have the same digest.
+  // Confirm: prepare the task that shrinks each failure. A failure of Linux servers is first run again, and must have the same
+  // digest.
   const groups = yield* shrinker.select(totals);
   const confirmed = yield* shrinker.confirm(groups, [totals]);
 
@@ -57,7 +58,8 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const shrunk = yield* shrinker.shrink(confirmed);
   options.onRan?.();
 
-  // Collect: wait for the traced run of each shrunk failure, and merge the failures of one bug. report/ later makes their stories.
+  // Collect: wait for the traced run of each shrunk failure, and merge the failures of one bug. Their stories are written later,
+  // in report/.
   const failures = yield* shrinker.collect(groups, shrunk, totals);
   return judge(state, ran, failures, options);
 }
@@ -71,7 +73,7 @@ interface CampaignState extends Work {
 }
 
 interface Ran {
-  /** The number of runs, without those for skipped rows of the table. */
+  /** The number of runs, not counting the runs for skipped rows of the table. */
   readonly made: number;
   /** Whether a run has ended the campaign. */
   readonly endedEarly: boolean;
@@ -83,8 +85,8 @@ function* beginCampaign(given: Dispatch, prepared: Prepared, options: CampaignOp
   const totals = emptyTotals(prepared);
   const recorded = options.journal?.entries ?? [];
   const { timeMs } = options;
-  // Only a workload such as `api` searches for failing plans by itself, and calls them findings. A protocol skips those steps.
-  // Runs from other shards or from a journal rest on the whole search.
+  // Only a workload such as `api` searches for failing plans by itself. Those plans are called findings. A protocol skips these
+  // steps. Runs from other shards or from a journal depend on the complete search.
   const limitsSearch = timeMs !== undefined && options.shard === undefined && options.gather !== true && recorded.length === 0;
   const searched = limitsSearch
     ? yield* searchFirst(given, prepared, seeds.baseSeed, performance.timeOrigin + startedAt + (options.searchMs ?? timeMs))
@@ -96,7 +98,8 @@ function* beginCampaign(given: Dispatch, prepared: Prepared, options: CampaignOp
     totals.coverage = searched.coverage;
     for (const note of searched.notes) totals.notes.add(note);
   }
-  // After such a search only its findings are run. Their seeds will name other runs once it is complete, so no journal keeps them.
+  // If the search was cut short, only its findings are run. Their seeds will name different runs once the search is complete, so
+  // they are not written to a journal.
   const hasRuns = options.gather !== true && !(isSearchCutShort && searched.coverage.findings === 0);
   const clock = new CampaignClock(timeMs && Math.max(0.001, startedAt + timeMs - performance.now()), elapsedIn(recorded));
   const shrinker = new Shrinker(dispatch, prepared, options, recorded.length === 0 && dispatch.tally === undefined);
@@ -114,7 +117,7 @@ function* runSeeds(state: CampaignState, failedStart: Run | undefined, options: 
   if (!seeds.bail && options.shard === undefined && options.interrupted?.() !== true)
     yield* runRemainingFindings(dispatch, prepared.scenario, totals, seeds.baseSeed);
   const made = totals.runs;
-  // After an interrupt, runs before the one that ended the campaign may be missing.
+  // After an interrupt, some runs that precede the run that ended the campaign may be missing.
   const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : made >= end;
   if (!endedEarly) yield* state.seedSteps.afterSeeds();
   return { made, endedEarly };
@@ -127,7 +130,7 @@ function judge(state: CampaignState, { made, endedEarly }: Ran, failures: Failur
   const asked = seeds.count === unlimited ? undefined : seeds.count;
   const { workers } = dispatch;
   const ownMs = performance.now() - startedAt - (dispatch.waitedMs?.() ?? 0);
-  // Callers of the library compare whole campaigns, so those of the calling thread carry no time.
+  // Callers of the library compare whole campaigns, so a campaign that ran in the calling thread reports no time.
   const timing = { wallMs: workers === 0 ? 0 : Math.round(ownMs), workers };
   const planned = asked ?? prepared.scenario.runs;
   const isCutShort = timeMs !== undefined && !endedEarly && options.shard === undefined && made < planned;
@@ -149,11 +152,12 @@ function lacksRuns(made: number, { count }: Seeds, { shard, interrupted, gather 
   // A shard makes only a part of the runs anyway.
   if (made >= count || shard !== undefined) return false;
   if (interrupted?.() === true) return true;
-  // Running out of time is no gap, but merged journals must hold all of a fixed number of runs.
+  // Running out of time does not count as missing runs. But if the number of runs is fixed, merged journals must contain all of
+  // them.
   return gather === true && count !== unlimited;
 }
 
-/** A shard reports the violations that it found. Whether something is missing only the merged campaign can say. */
+/** A shard reports the violations that it found. Only the merged campaign can determine whether something is missing. */
 function asShard(campaign: Campaign, { index, of }: Shard): Campaign {
   const { verdict, failures, runs } = campaign;
   if (verdict === "as expected" || (verdict === "violation" && failures.length > 0)) return campaign;

@@ -12,7 +12,7 @@ import type { Campaign, Outcome } from "./campaign.ts";
 import { campaignKindOf } from "./kinds.ts";
 import { unaskedNotes } from "./requests.ts";
 
-/** The fields `notes`, `guarantee` and `statistics`, which are absent if they are empty. */
+/** Returns the fields `notes`, `guarantee` and `statistics`. An empty field is omitted. */
 export function notesOf(
   prepared: Prepared,
   outcome: Outcome,
@@ -22,7 +22,7 @@ export function notesOf(
   const isPass = outcome.invalid === 0 && (outcome.valid > 0 || outcome.runs === 0) && scenario.explicit === undefined;
   const ofKind = campaignKindOf(prepared).notes(prepared, outcome, isPass);
   const undeclared = (isPass && scenario.notesOnPass) || [];
-  // A protocol states its fault model in its definition, so the faults outside that model are no gap of its test.
+  // A protocol declares its fault model in its definition, so faults outside that model are not a gap in its test.
   const isProtocol = prepared.world.policy.kind === "protocol";
   const statistics = [...(ofKind.statistics ?? []), ...(isProtocol ? undeclared.map(withoutLevel) : [])];
   const notes = [
@@ -44,7 +44,10 @@ export function notesOf(
   return definedFields({ guarantee: ofKind.guarantee, notes: unlessEmpty(notes), statistics: unlessEmpty(statistics) });
 }
 
-/** The warning on a saved failure of another edition that passes. There is none for the variations of a regression, which would repeat it. */
+/**
+ * The warning for a saved failure that comes from another edition and now passes. The variations of a regression get no warning,
+ * because each of them would repeat it.
+ */
 export function earlierVersionWarning(scenario: Scenario): string | undefined {
   if (!isFromOtherEdition(scenario) || scenario.variations !== undefined) return undefined;
   const suite = scenario.recorded?.search?.suite ?? scenario.file;
@@ -87,10 +90,10 @@ function membershipNotes({ supports }: Scenario, { valid, invalid, metrics: { me
   return accepted > 0 && rejoined === 0 && !supports?.includes("rejoin") ? [counts, rejoinNote] : [counts];
 }
 
-/** With a smaller share of the planned operations, the figures describe a much lighter load than the scenario states. */
+/** If a smaller share of the planned operations starts, the figures describe a much lighter load than the scenario specifies. */
 const minStartedShare = 0.7;
 
-/** A run that fails may end early, so there are figures only if all passed. */
+/** A failing run may end early, so the figures are reported only if all runs passed. */
 function trafficNotes({ runs, valid, operations: { asked, ok, fail, info }, metrics: { traffic } }: Outcome): string[] {
   if (traffic === undefined || traffic.operations === 0 || valid < runs) return [];
   const { p50, p95, max } = traffic.stableLatency;

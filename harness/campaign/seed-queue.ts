@@ -1,4 +1,7 @@
-/** Hands out the seeds of a campaign in stretches, and gives their results back in the same order. It knows no clock and no task. */
+/**
+ * Hands out the seeds of a campaign in stretches, and returns their results in the same order. It does not depend on clocks or
+ * tasks.
+ */
 
 import { assertInvariant } from "../sim/core/assert.ts";
 import type { Stretch } from "./journal/slices.ts";
@@ -13,10 +16,10 @@ export class SeedQueue<Result> {
   private readonly recorded: readonly Stretch[];
   private todo: Generator<Stretch, undefined>;
   private pending: { readonly stretch: Stretch; readonly result: Result }[] = [];
-  /** The index behind the last run that was counted. */
+  /** The index after the last run that was counted. */
   private countedTo = 0;
 
-  /** `recorded`: what a journal has counted already. */
+  /** `recorded` has the stretches that a journal has already counted. */
   constructor(stretchesFrom: StretchesFrom, recorded: readonly Stretch[]) {
     this.stretchesFrom = stretchesFrom;
     this.recorded = recorded;
@@ -28,7 +31,7 @@ export class SeedQueue<Result> {
     return this.pending.length;
   }
 
-  /** Passes the next stretch to `submit`. Returns false if there is none left. */
+  /** Passes the next stretch to `submit`. Returns false if no stretch is left. */
   handOut(submit: (stretch: Stretch) => Result): boolean {
     const stretch = this.todo.next().value;
     if (stretch === undefined) return false;
@@ -50,7 +53,7 @@ export class SeedQueue<Result> {
     return this.pending.shift();
   }
 
-  /** Forgets the pending stretches, whose seeds are handed out again. Returns whether there were any. */
+  /** Discards the pending stretches, so that their seeds are handed out again. Returns whether any stretch was pending. */
   takeBack(): boolean {
     const [first] = this.pending;
     if (first === undefined) return false;
@@ -60,7 +63,7 @@ export class SeedQueue<Result> {
     return true;
   }
 
-  /** Call it before the first `runs` of a stretch are added to the totals. */
+  /** Call this before the first `runs` runs of a stretch are added to the totals. */
   assertCountedOnce({ from, to }: Stretch, runs: number): void {
     const isRecorded = this.recorded.some((entry) => entry.from < from + runs && from < entry.to);
     assertInvariant(from >= this.countedTo && from + runs <= to && !isRecorded, "each seed of a campaign is counted once");

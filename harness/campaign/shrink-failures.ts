@@ -1,4 +1,4 @@
-/** The second half of the campaign loop: shrinks the failures, and puts those of one bug together. */
+/** The second half of the campaign loop: shrinks the failures, and groups the failures that show the same bug. */
 
 import { findingOf } from "../check/coverage.ts";
 import type { Failure, FoundFailure } from "../run/failure/failure.ts";
@@ -21,46 +21,54 @@ import { campaignKindOf, type FailureSteps, type KindOptions } from "./kinds.ts"
 import { maxRepeatedMs } from "./pace.ts";
 import type { CampaignTotals } from "./totals.ts";
 
-/** Which failing seeds are shrunk. "first": the lowest of each shape. "unexpected": the same, but skips expected violations. */
+/**
+ * Which failing seeds are shrunk. "first": the lowest seed of each shape. "unexpected": the same, but skips expected violations.
+ */
 export type Shrinking = "first" | "unexpected" | "all" | "none";
 
-/** Each try on real processes takes seconds, so time ends their shrinking, and sooner where the violation is known. */
+/**
+ * Each attempt on real processes takes seconds, so their shrinking has a time limit. The limit is lower if the violation is
+ * expected.
+ */
 const liveShrinkMs = { valid: 120_000, violation: 15_000 } as const;
 
 /**
- * Under a time limit, all shrinking together may take as long again, and at least `min`. Where no count ends it soon, one
- * failure gets at most `maxUncounted`.
+ * In a campaign with a time limit, all shrinking together may take the same time again, and at least `min`. If no limit on the
+ * number of runs ends the shrinking soon, one failure gets at most `maxUncounted`.
  */
 const timedShrinkMs = { min: 30_000, maxUncounted: 600_000 } as const;
 
 export interface ShrinkOptions extends KindOptions {
-  /** The time of the campaign's runs. */
+  /** The time limit for the campaign's runs. */
   readonly timeMs?: number | undefined;
   /** Default: "first". */
   readonly shrink?: Shrinking;
-  /** False is for a caller that only counts failures: they are neither shrunk nor traced. */
+  /** If false, failures are neither shrunk nor traced. This is for a caller that only counts them. */
   readonly traces?: boolean | undefined;
   /** Overrides the number of continuations that are run on each side of a failure's point of no return. */
   readonly futures?: number | undefined;
-  /** False makes only the runs that a story needs: there is no analysis, and no nearest run that passes. */
+  /** If false, only the runs that a story needs are made: there is no analysis, and no search for the nearest passing run. */
   readonly explains?: boolean | undefined;
-  /** False leaves it to the caller to analyse the failures: see findings/analyses.ts. */
+  /** If false, the caller analyses the failures: see findings/analyses.ts. */
   readonly analyses?: boolean | undefined;
-  /** How many runs shrinking one violation may take, instead of the usual number. */
+  /** Overrides the maximum number of runs for shrinking one violation. */
   readonly shrinkRuns?: number | undefined;
-  /** It is called when all runs are done. Shrinking their failures follows, which seldom needs more than one worker. */
+  /** Called when all runs are done. What remains is to shrink their failures, which seldom needs more than one worker. */
   readonly onRan?: () => void;
-  /** With `timeMs`, it gets each distinct failure as soon as it is shrunk, after which the runs go on. */
+  /** With `timeMs`, called with each distinct failure as soon as it is shrunk. The runs then continue. */
   readonly onFailure?: ((failure: Failure) => void) | undefined;
 }
 
-/** Totals that together are those of a campaign so far. */
+/** Partial totals whose sum is the totals of the campaign so far. */
 type Parts = readonly CampaignTotals[];
 
-/** How to wait for each failure, by its seed. */
+/** The pending result of each failure, by seed. */
 type Shrunk = Map<number, Pending<FoundFailure>>;
 
-/** Whether the workload has searched for failing plans by itself, as `api` does. Those are distinct already. A protocol has none. */
+/**
+ * Whether the workload has searched for failing plans by itself, as `api` does. Such findings are already distinct. A protocol
+ * has no findings.
+ */
 const hasWorkloadFindings = ({ coverage }: CampaignTotals): boolean => (coverage?.findings ?? 0) > 0;
 
 export class Shrinker {
@@ -70,7 +78,7 @@ export class Shrinker {
   private readonly steps: FailureSteps;
   /** See `FailureTask`. */
   private readonly isLocal: boolean;
-  /** The seeds that `shrinkEarly` has got, and its results by seed. */
+  /** The seeds that were passed to `shrinkEarly`, and its results by seed. */
   private readonly begun = new Set<number>();
   private readonly done = new Map<number, FoundFailure>();
   private spentMs = 0;
@@ -104,14 +112,15 @@ export class Shrinker {
         const found = yield* wait(pending);
         const bugs = this.countBugs();
         this.done.set(found.seed, found);
-        // An interrupt has cut its shrinking short, and the reports follow at once.
+        // An interrupt has cut the shrinking of this failure short, and the reports follow immediately.
         if (this.options.interrupted?.() === true) continue;
         if (this.countBugs() > bugs) this.options.onFailure?.({ ...this.steps.withEvidence(found, parts), otherSeeds: [] });
         if (found.shrinkRuns > 0 && catalogue !== undefined)
           kept.set(found.seed, shrunkRunOf(found, this.prepared.scenario, catalogue));
       }
     } catch {
-      // One failure that cannot be shrunk must not end a search of hours. The campaign tries again at its end, and throws then.
+      // One failure that cannot be shrunk must not end a search that takes hours. The campaign retries at its end, and throws
+      // then.
     }
     this.spentMs += performance.now() - begunAt;
     return kept;
@@ -125,7 +134,7 @@ export class Shrinker {
     const groups: FailureGroup[] = byBug ? failuresToShrink(totals.failureGroups) : [...totals.failureGroups.values()];
     if (hasWorkloadFindings(totals)) groups.sort((a, b) => (findingOf(a.first) ?? 0) - (findingOf(b.first) ?? 0));
     if (this.options.shrink === "all") {
-      // The totals keep only the first run of each group, so the others are made again.
+      // The totals keep only the first run of each group, so the other seeds are run again.
       const seeds = groups.flatMap(({ others }) => others);
       for (const again of seeds.map((firstSeed) => dispatch.batch({ kind: "batch", scenario, firstSeed, count: 1 })))
         for (const first of (yield* wait(again)) ?? []) groups.push({ first, others: [], count: 1 });
@@ -153,7 +162,7 @@ export class Shrinker {
     return all;
   }
 
-  /** Makes the first cuts of each failure, and submits the task that takes the last steps and makes a traced run. */
+  /** Applies the first reductions to each failure, and submits the task that finishes the shrinking and makes a traced run. */
   *shrink(all: readonly Confirmed[]): Steps<Shrunk> {
     const shrunk: Shrunk = new Map();
     for (const one of all) {

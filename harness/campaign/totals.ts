@@ -1,4 +1,7 @@
-/** The totals of some runs, in bounded memory. The totals of a campaign's parts add up to those of the whole, in any order. */
+/**
+ * The totals of a set of runs, in bounded memory. Merging the totals of a campaign's parts, in any order, gives the campaign's
+ * totals.
+ */
 
 import { addScores, type Scores } from "../alerts/monitoring/scores.ts";
 import type { Coverage } from "../check/coverage.ts";
@@ -57,7 +60,10 @@ type Results = Pick<Campaign, "runs" | "valid" | "invalid" | "unknown" | "events
 type Summable = Pick<Run, "events" | "virtualUs" | "operations" | "operationKinds" | "serverRequests" | "alerts"> &
   Pick<Run, "facts" | "mixtures" | "notes" | "coverage" | "refutesShortWait" | "hasRestart">;
 
-/** Totals as a journal stores them. An optional field is absent if it is empty, or if an earlier release wrote the journal. */
+/**
+ * The form in which a journal stores totals. An optional field is absent if it is empty, or if an earlier release wrote the
+ * journal.
+ */
 export interface TotalsData extends Summable {
   readonly runs: number;
   readonly counts: Readonly<Record<Run["verdict"], number>>;
@@ -89,7 +95,7 @@ export class CampaignTotals {
   readonly operations = { asked: 0, ok: 0, fail: 0, info: 0 };
   /** The responses in the runs without `hasAddedFaults`. */
   readonly withoutAddedFaults: ResponseCounts = { runs: 0, asked: 0, answered: 0 };
-  /** The responses in the runs without `hasExtras`. Those with `hasAddedFaults` count as runs, but their operations do not. */
+  /** The responses in the runs without `hasExtras`. Runs with `hasAddedFaults` are counted, but their operations are not. */
   readonly withoutExtras: ResponseCounts = { runs: 0, asked: 0, answered: 0 };
   /** The number of runs with `skipsWorkload`. */
   withoutWorkload = 0;
@@ -98,24 +104,26 @@ export class CampaignTotals {
   readonly figures: FigureTotals;
   readonly metrics = new MetricsTotals();
   readonly distinct = new DistinctCount();
-  /** The distinct results of `behaviourOf`. This and `firstSeeds` are undefined once a part without them was merged. */
+  /**
+   * The distinct results of `behaviourOf`. This field and `firstSeeds` become undefined when a part that lacks them is merged.
+   */
   behaviours: DistinctCount | undefined = new DistinctCount();
   firstSeeds: FirstSeeds | undefined = new FirstSeeds();
   /** The failing runs, by `groupKeyOf`. */
   readonly failureGroups = new Map<string, FailureGroup>();
   /** The unconfirmed runs, by the key of the group that they resemble. They count as unknown. */
   readonly unconfirmed = new Map<string, UnconfirmedRuns>();
-  /** Whether a run has looked like a known stall, and turned out differently after the full wait. */
+  /** Whether a run looked like a known stall, but had a different result after the full wait. */
   hasMistakenStall = false;
   hasRestart = false;
-  /** The lowest other seed that could not be judged. */
+  /** The lowest seed that could not be judged, apart from the seeds of unconfirmed runs. */
   unjudged: Unjudged | undefined;
   exceeded: Exceeded | undefined;
   alerts: Scores | undefined;
   operationKinds: KindCounts = [];
   serverRequests: Run["serverRequests"];
   coverage: Coverage | undefined;
-  /** The names of the facts that were stated in runs with a silent monitor. */
+  /** The names of the facts that were recorded in runs with a silent monitor. */
   readonly facts = new Set<string>();
   /** The names of the mixtures of versions that ran. */
   readonly mixtures = new Set<string>();
@@ -124,7 +132,7 @@ export class CampaignTotals {
   private readonly silentByCheck = new Map<string, SilentRuns>();
   private digestLanes: Lanes = [0, 0];
 
-  /** `items` has the ids of the fault items. They and the goals are listed even if no run has them. */
+  /** `items` has the ids of the fault items. The items and the goals are listed even if they occur in no run. */
   constructor(limits: readonly Limit[], items: readonly string[], goals: readonly string[]) {
     this.figures = new FigureTotals(limits);
     for (const id of items) this.effects.set(id, { planned: 0, effective: 0, effects: 0 });
@@ -327,7 +335,7 @@ export class CampaignTotals {
   }
 }
 
-/** The totals of no runs. */
+/** Returns the totals of a campaign that has no runs yet. */
 export function emptyTotals({ scenario, protocol }: Prepared): CampaignTotals {
   const items = [...scenario.faults, ...(scenario.explicit?.plan.faults ?? [])].map(({ id }) => id);
   return new CampaignTotals(scenario.limits, items, [...(protocol.goals ?? []), ...scenario.reach]);
@@ -338,7 +346,7 @@ type Lanes = readonly [high: number, low: number];
 
 const lanesOf = (digest: string): Lanes => [Number.parseInt(digest.slice(0, 8), 16), Number.parseInt(digest.slice(8, 16), 16)];
 
-/** Mixes a run's digest with its seed, so that the same digest under another seed adds something else. */
+/** Mixes a run's digest with its seed, so that the same digest under another seed adds a different value to the sum. */
 function digestAt(seed: number, digest: string): Lanes {
   const [high, low] = lanesOf(digest);
   const place = mix(mix(0x6b79d38b, seed >>> 0), Math.floor(seed / 2 ** 32));

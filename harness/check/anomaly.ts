@@ -2,40 +2,43 @@
 
 import { json } from "../text/data.ts";
 
-/** One arrow of a cycle: why one operation must come before the next. */
+/** One edge of a cycle: why one operation must come before the next. */
 export interface Dependency {
   /** "ww", "wr" or "rw" between transactions, "process" or "realtime" for the order in which clients acted. */
   readonly kind: string;
-  /** The key that it is about, as text. */
+  /** The key that the dependency concerns, as text. */
   readonly key?: string;
-  /** "T2 read x = [1], which T1 appended" */
+  /** The reason in words, such as "T2 read x = [1], which T1 appended". */
   readonly because: string;
 }
 
-/** One way in which a history breaks a promise, with its smallest example. */
+/** One way in which a history breaks a guarantee, with its smallest example. */
 export interface Anomaly {
-  /** The name that it has in the literature: "G-single", "lost-update". */
+  /** The anomaly's name in the literature: "G-single", "lost-update". */
   readonly name: string;
-  /** What happened. It calls the operations T1, T2 and so on. */
+  /** What happened. The sentence calls the operations T1, T2 and so on. */
   readonly sentence: string;
   /** T1, T2 and so on, as indexes into the history. */
   readonly operations: readonly number[];
-  /** The values that it is about, such as the one that was lost. Absent if those are the whole results of its operations. */
+  /**
+   * The values that the anomaly concerns, such as the value that was lost. Absent if these values are the whole results of its
+   * operations.
+   */
   readonly values?: readonly unknown[];
-  /** How often it occurs. Cycles are not counted. */
+  /** How often the anomaly occurs. Cycles are not counted. */
   readonly count?: number;
-  /** If it is a cycle: the arrow from each operation to the next, and from the last to the first. */
+  /** If the anomaly is a cycle: the edge from each operation to the next, and from the last operation to the first. */
   readonly cycle?: readonly Dependency[];
 }
 
-/** The verdict on a history, for one promise. */
+/** The verdict on a history, for one guarantee. */
 export interface ConsistencyResult {
-  /** The promise that was checked: "snapshot-isolation", "causal". */
+  /** The guarantee that was checked: "snapshot-isolation", "causal". */
   readonly consistency: string;
   readonly verdict: "valid" | "invalid" | "unknown";
-  /** Why, in a sentence. */
+  /** The reason for the verdict, as a sentence. */
   readonly reason: string;
-  /** Those that break the promise, the gravest first. */
+  /** The anomalies that break the guarantee, the most severe first. */
   readonly anomalies: readonly Anomaly[];
   /** What was counted or measured. A name ends with its unit, if there is one: `stalenessMs`. */
   readonly figures?: Readonly<Record<string, number>>;
@@ -43,7 +46,7 @@ export interface ConsistencyResult {
   readonly notes?: readonly string[];
 }
 
-/** Collects anomalies: the first example of each, and how many there are. */
+/** Collects anomalies: the first example of each anomaly, and how often it occurs. */
 export class Anomalies {
   readonly #found = new Map<string, Anomaly & { count: number }>();
 
@@ -64,7 +67,7 @@ export class Anomalies {
   }
 }
 
-/** A value in a sentence. Of a long list, the end says most. */
+/** Formats a value for a sentence. A long list is shortened to its end, which is the most informative part. */
 export function show(value: unknown): string {
   if (Array.isArray(value))
     return `[${[...(value.length > 8 ? [`... ${value.length - 4} values`] : []), ...value.slice(value.length > 8 ? -4 : 0).map(show)].join(", ")}]`;

@@ -3,18 +3,20 @@
 /**
  * One operation of one process, as Jepsen records it.
  *
- * `invoked` and `returned` are positions in the one real-time order of all invocations and returns (distinct integers).
- * Positions and not times, because two events of one virtual microsecond still have an order, and the checker may use it.
- * Intervals are closed: a returned before b invoked means that every linearization has a before b.
+ * `invoked` and `returned` are positions (distinct integers) in the single real-time order of all invocations and returns. They
+ * are positions rather than times, because two events in the same virtual microsecond still have an order, which the checker may
+ * use. Intervals are closed: if `a` returned before `b` was invoked, every linearization has `a` before `b`.
  */
 export interface Operation<In = unknown, Out = unknown> {
-  /** Jepsen's process: at most one open operation each; a client goes on under a new one after an `info`. */
+  /**
+   * Jepsen's process number. A process has at most one open operation. After an `info`, a client continues under a new number.
+   */
   readonly process: number;
-  /** What the history calls the process, when that is not its number. */
+  /** The name of the process in the history, if that name is not its number. */
   readonly client?: string;
-  /** The server that handled it, if that is known. */
+  /** The server that handled the operation, if that is known. */
   readonly server?: string | undefined;
-  /** What the history calls the operation, when the model has another name for it. */
+  /** The name of the operation in the history, if the model uses a different name. */
   readonly name?: string;
   readonly input: In;
   /** The response; `undefined` unless `outcome` is "ok". */
@@ -23,14 +25,14 @@ export interface Operation<In = unknown, Out = unknown> {
   readonly outcome: "ok" | "fail" | "info";
   readonly invoked: number;
   /**
-   * `Infinity` for an operation that never returned ("info"). An "info" with another position is one whose client gave up
-   * then: its process is free again, but it may take effect later all the same.
+   * `Infinity` for an operation that never returned ("info"). If an "info" operation has another position, its client stopped
+   * waiting at that position: the process is free again, but the operation may still take effect later.
    */
   readonly returned: number;
-  /** The line numbers of its invocation and return, if it comes from a file. Used in messages. */
+  /** The line numbers of the operation's invocation and return, if the history comes from a file. Used in messages. */
   readonly line?: number;
   readonly returnedLine?: number;
-  /** Virtual (or recorded) time, for people; the checkers look at positions only. */
+  /** Virtual (or recorded) time, for display. The checkers use only positions. */
   readonly invokedAtUs?: number;
   readonly returnedAtUs?: number;
 }

@@ -15,7 +15,7 @@ import { HistoryError } from "./search/order.ts";
 type Recorded = HistoryRecorder | readonly HistoryEvent[];
 
 /**
- * @param vocabulary the included model in whose words the events are written; "" for another model
+ * @param vocabulary the included model in whose vocabulary the events are written; "" for another model
  * @throws FormatError or HistoryError when the events are malformed
  */
 export function judgeEvents(
@@ -46,7 +46,7 @@ export function judgeEvents(
 
 const otherResults: readonly unknown[] = [null, false, true, -1, "", "another result"];
 
-/** Whether another response would have mattered to the model anywhere in the order that was found. It may ignore an "OK". */
+/** Whether another response would have mattered to the model anywhere in the order that was found. A model may ignore an "OK". */
 function usesResults(model: Model, { witness }: LinearizabilityResult<FileOperation>): boolean {
   const order = witness?.();
   if (order === undefined) return true;
@@ -62,7 +62,7 @@ function usesResults(model: Model, { witness }: LinearizabilityResult<FileOperat
       return outcome === "ok" && otherResults.some((other) => keyOf(model.step(state, input, other)) !== keyOf(next));
     });
   } catch {
-    // A model that throws at a response of another type has looked at it.
+    // A model that throws at a response of another type has used the response.
     return true;
   }
 }
@@ -90,10 +90,10 @@ export function checkLinearizable<In, Out>(
   budget?: LinearizabilityBudget,
 ): LinearizabilityResult;
 /**
- * Is there one order of the operations, within real time, in which each of them does what the model does?
+ * Checks whether some ordering of the operations respects real time and agrees with the model.
  *
- * Failed operations did not happen. Crashed ones ("info") may have taken effect at any time after their invocation, or never.
- * The verdict is "unknown" if no result could have been wrong, or if no write has a value.
+ * Failed operations did not happen. Crashed operations ("info") may have taken effect at any time after their invocation, or
+ * never. The verdict is "unknown" if no result could have been wrong, or if no write has a value.
  *
  * @throws HistoryError when the history is malformed
  */
@@ -107,7 +107,7 @@ export function checkLinearizable(
   model: Model,
   budget: LinearizabilityBudget = {},
 ): LinearizabilityResult {
-  // A copy of an included model may have another initial state, and a user's model may have the name of an included one.
+  // A copy of an included model may have another initial state, and a user's model may have the name of an included model.
   const named = models[modelName(model.name) ?? ""];
   const included = model.step === named?.step || model.step === keyValue.step ? named : undefined;
   if (!isRecorded(history))

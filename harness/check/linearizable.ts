@@ -16,13 +16,19 @@ import { formatOperation } from "./sentences.ts";
 
 /** How much work each independent part of a history may take. Work is counted, so that verdicts are the same on every machine. */
 export interface LinearizabilityBudget {
-  /** Model steps tried, windows passed and memo entries looked at. Default: 10,000,000. */
+  /** The maximum number of model steps tried, windows passed and memo entries examined. Default: 10,000,000. */
   readonly steps?: number;
-  /** Configurations remembered; each takes six to eight words, more when very many operations are open. Default: 2,000,000. */
+  /**
+   * The maximum number of configurations to remember. Each takes six to eight words, or more when very many operations are open.
+   * Default: 2,000,000.
+   */
   readonly configurations?: number;
-  /** What the states of the model may take, about, in bytes. Default: 500,000,000. */
+  /** The approximate memory limit for the states of the model, in bytes. Default: 500,000,000. */
   readonly stateBytes?: number;
-  /** Called now and then: true ends the search undecided. For callers with a clock; a simulated run has none. */
+  /**
+   * Called periodically. Returning true ends the search without a verdict. This is for callers with a clock; a simulated run has
+   * no clock.
+   */
   readonly stop?: () => boolean;
   /**
    * "auto" (the default) uses a closed form where there is one, and searches the rest; "closed" leaves the rest unknown; "search"
@@ -35,26 +41,27 @@ export interface LinearizabilityBudget {
 export interface LinearizabilityResult<O extends Operation = Operation> {
   /** "unknown" when a budget ended the search. */
   readonly verdict: "valid" | "invalid" | "unknown";
-  /** A whole sentence. */
+  /** The reason for the verdict, as a complete sentence. */
   readonly reason: string;
   /** The part (key) that is invalid or unknown, when the model splits histories. */
   readonly part?: string;
   /** The algorithm that decided: "zones", "frontier", or "frontier (values repeat)" with the reason why the closed form did not apply. */
   readonly engine: string;
-  /** Of all parts that were judged. */
+  /** The number of steps, summed over all parts that were judged. */
   readonly steps: number;
-  /** How many operations were judged: all but failed ones and crashed reads. */
+  /** How many operations were judged: all except failed operations and crashed reads. */
   readonly operations: number;
   /** When invalid: the first operation to return that nothing explains. */
   readonly culprit?: O;
   /**
-   * When invalid: an order that explains every operation that returned before the culprit. After a closed form it is worked
-   * out when first read, and undefined when that takes too long.
+   * When invalid: an order that explains every operation that returned before the culprit. If a closed form decided, the order is
+   * computed when it is first read, and is undefined if that takes too long.
    */
   readonly longestPrefix?: readonly O[] | undefined;
   /**
-   * When invalid: the fewest operations that contradict each other whatever became of the others, in order of invocation
-   * (1-minimal unless its own budget ended the search for it). Worked out when first read.
+   * When invalid: the smallest set of operations that contradict each other whatever the outcomes of the other operations, in
+   * order of invocation. The set is 1-minimal, unless the search for it ran out of its separate budget. It is computed when it is
+   * first read.
    */
   readonly core?: readonly O[];
   /** When valid: an order that explains everything, computed at each call; undefined when that takes too long. */
@@ -63,16 +70,17 @@ export interface LinearizabilityResult<O extends Operation = Operation> {
 
 const STEPS = 10_000_000;
 const CONFIGURATIONS = 2_000_000;
-/** Parts with fewer operations are searched first: that is quicker than to set up the columns of a closed form. */
+/** Parts with fewer operations are searched first: that is faster than setting up the columns of a closed form. */
 const SMALL = 48;
 
 /** Memory that the last call used and the next may use again; it holds nothing that a verdict could depend on. */
 let idle: Frontier | undefined;
 
 /**
- * Is there one order of the operations, within real time, in which each of them does what the model does?
+ * Checks whether some ordering of the operations respects real time and agrees with the model.
  *
- * Failed operations did not happen. Crashed ones ("info") may have taken effect at any time after their invocation, or never.
+ * Failed operations did not happen. Crashed operations ("info") may have taken effect at any time after their invocation, or
+ * never.
  *
  * @throws HistoryError when the history is malformed
  */
@@ -109,7 +117,7 @@ export function checkLinearizable<O extends Operation>(
 
 /** Judges the parts of one history, one after the other. */
 class Judge<O extends Operation> {
-  /** Of all parts so far. */
+  /** The number of steps, summed over all parts so far. */
   steps = 0;
   readonly #model: Model;
   readonly #limits: Limits;
@@ -137,7 +145,7 @@ class Judge<O extends Operation> {
     if (this.#frontier?.release() === true) idle = this.#frontier;
   }
 
-  /** What is wrong with a part, or undecided; undefined when it is valid. */
+  /** Returns the result for a part that is invalid or undecided, and undefined for a valid part. */
   part(name: string, part: readonly O[], operations: number): LinearizabilityResult<O> | undefined {
     const model = this.#model;
     const { form } = this;
@@ -198,7 +206,7 @@ class Judge<O extends Operation> {
     }
     const all: CommonFields = { ...common, engine, steps: this.steps };
     if (verdict === "unknown") return { verdict, reason: head + describeUndecided(frontier, part, this.#model), ...all };
-    // The explanation needs it.
+    // The explanation still needs this frontier, so it must not be reused.
     this.#frontier = undefined;
     return invalidResult(explainBySearch(frontier, part, this.#model, head, this.#limits), all);
   }

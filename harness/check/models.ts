@@ -3,14 +3,14 @@
 import { json } from "../text/data.ts";
 import type { Model } from "./model.ts";
 
-/** A value that a register can hold; null is the initial, missing one. */
+/** A value that a register can hold; null is the initial value, and means that the value is missing. */
 export type Scalar = number | string | null;
 
 export type RegisterInput = { readonly f: "read" } | { readonly f: "write"; readonly value: Scalar };
 export type CasRegisterInput = RegisterInput | { readonly f: "cas"; readonly from: Scalar; readonly to: Scalar };
 export type KeyValueInput = CasRegisterInput & { readonly key: string };
 
-/** A register: `read` returns the value last written, null before the first write. The response to a `write` says nothing. */
+/** A register: `read` returns the value last written, null before the first write. The response to a `write` is ignored. */
 export const register: Model<Scalar, RegisterInput, unknown> = {
   name: "register",
   init: null,
@@ -23,7 +23,7 @@ export const register: Model<Scalar, RegisterInput, unknown> = {
 
 /**
  * A register with compare-and-set: `cas` returns true when it found `from` and wrote `to`, false when it found another
- * value. A false response is an observation that must be right; a cas that surely did nothing at all is a `fail`.
+ * value. A false response is an observation that must be correct; a cas that certainly did nothing at all is a `fail`.
  */
 export const casRegister: Model<Scalar, CasRegisterInput, unknown> = {
   name: "cas-register",

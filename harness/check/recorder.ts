@@ -2,10 +2,12 @@
 
 import { plainData } from "./plain-data.ts";
 
-/** One line of a history, in Jepsen's words. A file of these, one JSON object a line, is what `seedquake check` reads. */
+/**
+ * One line of a history, in Jepsen's format. `seedquake check` reads a file of these events, with one JSON object on each line.
+ */
 export interface HistoryEvent {
   readonly process: number;
-  /** What the caller named the client. */
+  /** The name that the caller gave the client. */
   readonly client?: string;
   readonly type: "invoke" | "ok" | "fail" | "info";
   readonly f: string;
@@ -13,31 +15,32 @@ export interface HistoryEvent {
   readonly value: unknown;
 }
 
-/** What a client asks: `{ f: "read" }`, `{ f: "write", key: "x", value: 7 }`, `{ f: "cas", value: [1, 2] }`. */
+/** A client's request: `{ f: "read" }`, `{ f: "write", key: "x", value: 7 }`, `{ f: "cas", value: [1, 2] }`. */
 export interface Asked {
   readonly f: string;
   readonly key?: string;
-  /** What goes in; null for what takes nothing. */
+  /** The argument, or null for an operation that takes no argument. */
   readonly value?: unknown;
 }
 
 /** Thrown by an action that did not happen. After any other error its outcome is unknown. */
 export class DidNotHappen extends Error {}
 
-/** An operation that has not returned yet. Call exactly one of these, once. */
+/** An operation that has not returned yet. Call exactly one of its methods, once. */
 export interface OpenOperation {
-  /** It happened. `value` is the response; without it, the value that was asked for. */
+  /** Records that the operation happened. `value` is the response; it defaults to the value of the request. */
   ok(value?: unknown): void;
-  /** It did not happen. */
+  /** Records that the operation did not happen. */
   fail(): void;
-  /** Its outcome is unknown: it may have happened, or happen later. */
+  /** Records that the outcome is unknown: the operation may have happened, or may happen later. */
   info(): void;
 }
 
 /**
- * Records what clients do, in the order in which it happens. The order of the calls is the real-time order, so no clock is needed.
+ * Records what clients do, in the order in which it happens. The order of the calls is the real-time order, so no clock is
+ * needed.
  *
- * A client that does not know what became of an operation goes on under another process number, as Jepsen's clients do.
+ * A client that does not know the outcome of an operation continues under another process number, as Jepsen's clients do.
  */
 export class HistoryRecorder {
   private readonly recorded: HistoryEvent[] = [];
@@ -91,8 +94,9 @@ export class HistoryRecorder {
   }
 
   /**
-   * Runs an action and records its outcome: the value of its promise is the response (undefined: the value that was asked for), a rejection with
-   * DidNotHappen is a `fail`, any other an `info`. Its own promise is never rejected.
+   * Runs an action and records its outcome. The value of the action's promise is the response; if that is undefined, the value of
+   * the request is used. A rejection with DidNotHappen is recorded as `fail`, and any other rejection as `info`. The promise that
+   * `record` returns is never rejected.
    */
   record(client: string, asked: Asked, action: () => PromiseLike<unknown>): Promise<void> {
     const operation = this.invoke(client, asked);

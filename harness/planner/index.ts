@@ -18,14 +18,14 @@ import { swarm } from "./strategies/swarm.ts";
 /** Makes the plans of a scenario. */
 export interface Planner {
   plan(seed: number): Plan;
-  /** Describes how much of the search space these runs cover. Absent if its size is unknown. */
+  /** Describes how much of the search space these runs cover. Absent if the size of the space is unknown. */
   covered?(baseSeed: number, runs: number): string;
 }
 
 /** Returns the plan that the scenario itself generates for a seed. */
 type Generate = (seed: number) => Plan;
 
-/** What a kind of system does under the strategy "mixture". `profile` is given if the scenario names one instead. */
+/** The strategy that a kind of system uses for "mixture". `profile` is given if the scenario names a profile instead. */
 export type UsualStrategy = (context: PlanContext, generate: Generate, profile?: ProfileName) => Transform;
 
 /** The usual strategy of protocols. */
@@ -63,7 +63,7 @@ export function strategyRoot(name: StrategyName, seed: number): number {
   return name === "crash-points" ? Math.floor((seed - 1) / pointsOfARun) + 1 : seed;
 }
 
-/** Whether the strategy replaces the scenario's repeating faults with its own. */
+/** Whether the strategy replaces the scenario's repeating faults with faults that the strategy plans. */
 export function replacesFaults(name: StrategyName): boolean {
   return name === "exhaustive" || name === "crash-points";
 }

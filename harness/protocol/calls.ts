@@ -35,7 +35,10 @@ export class QuorumError<Response = unknown> extends StacklessError {
   }
 }
 
-/** Whether the error only says that responses are missing: an RpcTimeoutError, a QuorumError, or what Promise.any makes of these. */
+/**
+ * Whether the error only means that responses are missing: an RpcTimeoutError, a QuorumError, or an AggregateError of these from
+ * Promise.any.
+ */
 export function isNoResponseError(error: unknown): error is Error {
   if (error instanceof AggregateError) return error.errors.length > 0 && error.errors.every(isNoResponseError);
   return error instanceof RpcTimeoutError || error instanceof QuorumError;
@@ -45,7 +48,7 @@ export function isNoResponseError(error: unknown): error is Error {
 export interface QuorumOptions<Response> {
   /** How many responses are needed. Default: more than half of the calls. */
   readonly count?: number;
-  /** Whether a response counts. Default: every one does. */
+  /** Whether a response counts. Default: every response counts. */
   accept?(response: Response): boolean;
 }
 

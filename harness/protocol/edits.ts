@@ -8,12 +8,15 @@
 export type EditOperation =
   /** Add this item, which no other operation adds. */
   | { readonly f: "add"; readonly item: string; readonly replica: string }
-  /** Remove this item, which a read has just shown. Respond with `false` if it is gone by now. */
+  /** Remove this item, which a read has just shown. Respond with `false` if the item no longer exists. */
   | { readonly f: "remove"; readonly item: string; readonly replica: string }
   /** Respond with the list of items, or with the state that custom edits change. */
   | { readonly f: "read"; readonly replica: string };
 
-/** The choices of one custom edit. They come from the plan, so they repeat, and shrinking moves them toward the first alternative. */
+/**
+ * The choices of one custom edit. They come from the plan, so they are repeatable, and shrinking moves them toward the first
+ * alternative.
+ */
 export interface Choices {
   /**
    * A whole number from `min` to `max`, both included. The two ends are chosen more often.
@@ -28,11 +31,12 @@ export interface Choices {
 
 /** One kind of edit for the workload `edits`, such as an insertion into a text. */
 export interface CustomEdit {
-  /** How often it is chosen, relative to the others. Default: 1. */
+  /** How often this edit is chosen, relative to the other edits. Default: 1. */
   readonly weight?: number;
   /**
-   * Makes the edit on the replica's current state, and returns what it did, such as `insert "amberFox" at 4`. Stories show that text.
-   * If there is nothing to edit, it changes nothing and returns undefined. Its return, or the resolution of its promise, is the response.
+   * Makes the edit on the replica's current state, and returns a description such as `insert "amberFox" at 4`. Stories show that
+   * text. If there is nothing to edit, it must change nothing and return undefined. The response is sent when the function
+   * returns, or when its promise resolves.
    */
   make(choose: Choices): string | undefined | Promise<string | undefined>;
 }
@@ -45,7 +49,7 @@ export type CustomOperation =
   | { readonly f: "custom-edit"; readonly choices: readonly number[]; readonly word: string }
   | { readonly f: "list-custom-edits" };
 
-/** The response to a custom edit: its name, and what it says that it did, or null if it found nothing to edit. */
+/** The response to a custom edit: the edit's name and its description, which is null if there was nothing to edit. */
 export interface CustomResult {
   readonly edit: string;
   readonly made: string | null;
@@ -65,7 +69,7 @@ interface Responder<Request> {
 }
 
 /**
- * Handles such a request in the place of `onRequest`. It returns a promise only if the edit does.
+ * Handles a custom request instead of `onRequest`. Returns a promise only if the edit returns a promise.
  * @throws TypeError if `edits` has the wrong form
  */
 export function handleCustomRequest<Request extends { readonly op: CustomOperation }>(
@@ -117,7 +121,7 @@ function choicesOf(planned: readonly number[], word: string): Choices {
   const next = (): number => {
     const round = Math.floor(made / Math.max(1, planned.length));
     const choice = planned[made++ % planned.length] ?? 0;
-    // An edit may make more choices than the plan has. They are used again, scrambled in a way that keeps 0.
+    // An edit may make more choices than the plan has. The planned choices are then reused, scrambled so that 0 stays 0.
     return (choice * (1 + ((round * 7_918) % maxChoice))) % (maxChoice + 1);
   };
   const integer = (min: number, max: number): number => {

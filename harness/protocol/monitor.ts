@@ -1,4 +1,4 @@
-/** What observes a run: monitors, and the invariants and selectors that are made of them. */
+/** The observers of a run: monitors, and the invariants and selectors that are built from monitors. */
 
 import type { Ms, NodeId, Options } from "./node.ts";
 
@@ -9,7 +9,7 @@ export interface ClusterView {
   /** Servers that run from the start but are not members. */
   readonly spares: readonly NodeId[];
   role(node: NodeId): string;
-  /** The profile of a node that is a tab of a browser. Absent without pages. */
+  /** The browser profile of a node that is a tab. Absent if the system has no pages. */
   readonly profileOf?: ((node: NodeId) => string | undefined) | undefined;
   /** The protocol's options, as the nodes get them. */
   readonly options?: Options;
@@ -19,12 +19,15 @@ export interface ClusterView {
   readonly shared?: Map<object, unknown>;
 }
 
-/** Where and when a fact was stated. */
+/** Where and when a fact was recorded. */
 export interface FactSource {
   readonly node: NodeId;
   /** True virtual time, which no node can read. */
   readonly atMs: Ms;
-  /** Only for the fact that an app's process has ended by itself: its exit code, and what it has died of if it has crashed. */
+  /**
+   * Set only for the fact that an app's process has ended by itself: the exit code, and the cause of the crash if the process
+   * crashed.
+   */
   readonly exit?: { readonly code: number; readonly crash?: string };
 }
 
@@ -40,7 +43,9 @@ export interface Sending {
 export interface Receiving extends Sending {
   /** What `ctx.elapsed()` returns to the receiver now. */
   readonly elapsedMs: Ms;
-  /** For how long, by that clock, the receiver has been neither down, paused nor slowed. Its timers were punctual for that long. */
+  /**
+   * For how long, by that clock, the receiver has not been down, paused or slowed. Its timers fired on time during this period.
+   */
   readonly punctualMs: Ms;
 }
 
@@ -65,10 +70,10 @@ export interface Interval {
   /** True virtual time. The interval includes `fromMs` and excludes `toMs`. */
   readonly fromMs: Ms;
   readonly toMs: Ms;
-  /** The running nodes whose state may have changed since the last interval, including a protocol's own clients. */
+  /** The running nodes whose state may have changed since the last interval, including a protocol's custom clients. */
   readonly nodes: readonly NodeId[];
   /**
-   * Passes to `read` what the node's `inspect()` returns at a time in this interval, and returns the result.
+   * Calls `read` with the value that the node's `inspect()` returns at a time in this interval, and returns the result of `read`.
    * @throws if the node is not in `nodes`
    */
   readState<T>(node: NodeId, atMs: Ms, read: (state: unknown) => T): T;
@@ -78,32 +83,42 @@ export interface Interval {
 
 /** Observes a run, in the order of its events. Every method is optional. */
 export interface Monitor {
-  /** By the name of the fact. `data` is what the node passed, or {}. */
+  /** Callbacks by the name of the fact. `data` is the data that the node passed, or {}. */
   readonly facts?: Readonly<Record<string, (data: never, source: FactSource) => void>>;
   /**
-   * By the message's `type`. Called for each ctx.send, and for each receiver of a broadcast, when it takes effect, whatever the network
-   * does to the message afterwards. A promise to another server is binding from this moment on, so an invariant about promises needs no
-   * fact.
+   * Callbacks by the message's `type`. Called when a ctx.send takes effect, and for each receiver of a broadcast, whatever the
+   * network does to the message afterwards. A promise to another server is binding from this moment on, so an invariant about
+   * promises needs no fact.
    */
   readonly messages?: Readonly<Record<string, (message: never, sending: Sending) => void>>;
   /**
-   * By the message's `type`, or "request" for a client's `Request` to a server. Called before the receiver's handler. It may return a function,
-   * which checks what the receiver had to do: that is called when all effects of the handler are applied, unless a fault has interrupted them.
+   * Callbacks by the message's `type`, or under "request" for a client's `Request` to a server. Called before the receiver's
+   * handler. A callback may return a function that checks what the receiver had to do. That function is called when all effects
+   * of the handler have been applied, unless a fault has interrupted them.
    */
   readonly receives?: Readonly<Record<string, (message: never, receiving: Receiving) => unknown>>;
-  /** By the name of the goal: a node has called ctx.sometimes. */
+  /** Callbacks by the name of the goal. Called when a node has called ctx.sometimes. */
   readonly goals?: Readonly<Record<string, (source: FactSource) => void>>;
   /** Like `facts`, for every fact. */
   onFact?(name: string, data: unknown, source: FactSource): void;
-  /** Like `onFact`, but as soon as the handler has returned. So it also hears the facts that a crash among the handler's effects cuts off. */
+  /**
+   * Like `onFact`, but called as soon as the handler has returned. So it also receives the facts that are lost when a crash
+   * interrupts the handler's effects.
+   */
   onFactAhead?(name: string, data: unknown, source: FactSource): void;
   /** Like `messages`, for every message. */
   onSend?(message: unknown, sending: Sending): void;
-  /** A server's `inspect()` after each handler, before its effects are applied. Copy what you keep: the node goes on changing it. */
+  /**
+   * Receives the result of a server's `inspect()` after each handler, before the handler's effects are applied. Copy any state
+   * that you keep, because the node continues to change it.
+   */
   onState?(state: unknown, source: FactSource): void;
   /** Virtual time is about to advance. Use it for a state that changes without an event, such as a lease that expires. */
   onInterval?(interval: Interval): void;
-  /** What the monitor needed but never saw, or nothing if it was exercised. Default: its facts and messages, if none of them came. */
+  /**
+   * Returns what the monitor needed but never saw, or an empty list if the monitor was exercised. Default: its facts and
+   * messages, if none of them occurred.
+   */
   unexercised?(): readonly string[];
   onStart?(node: NodeId): void;
   onCrash?(node: NodeId): void;
@@ -111,36 +126,40 @@ export interface Monitor {
   onClientCrash?(client: NodeId): void;
   onClientRestart?(client: NodeId): void;
   /**
-   * A client has received its response, which must stay true from now on. A fact that the server stated beside its reply may be missing: a
-   * crash can lose the fact after the reply was sent.
+   * A client has received its response, which must stay true from now on. A fact that the server recorded together with its reply
+   * may be missing: a crash can lose the fact after the reply was sent.
    */
   onReturn?(returned: Returned): void;
   /** A server has called ctx.reply for the `Request` with this id. Called when the reply is sent, whether or not it arrives. */
   onReply?(reply: { readonly request: string; readonly result: unknown }, sending: Sending): void;
-  /** A membership change has begun or ended. `members` are certainly members; `undecided` are those whose addition or removal is open. */
+  /**
+   * A membership change has begun or ended. `members` are certainly members; `undecided` are the servers whose addition or
+   * removal has no known outcome yet.
+   */
   onMembers?(members: readonly NodeId[], undecided: readonly NodeId[]): void;
   /** The disk of a server that is down was emptied. */
   onWipe?(node: NodeId): void;
   /**
-   * A fault has cost a server some of its synced data: it has just read a damaged record or log entry, or its disk has fallen back to an older
-   * state.
+   * A server has lost some of its synced data through a fault: it has just read a damaged record or log entry, or its disk has
+   * reverted to an older state.
    */
   onDataLoss?(node: NodeId): void;
   /**
-   * All faults have ended. From now on every request must get a response. `away` are servers that stay down or cut off for good: the others must do
-   * without them (see `Protocol.survivesWithout`).
+   * All faults have ended. From now on every request must get a response. `away` are the servers that stay down or cut off
+   * permanently, and the other servers must work without them (see `Protocol.survivesWithout`).
    */
   onHeal?(atMs: Ms, away: ReadonlySet<NodeId>): void;
   /**
-   * Checks what must have happened by the end of the run. A run with such a monitor ends when the scenario's `settle` time after the heal
-   * has passed; others end with the last response. In most runs of your own protocols, no client sends anything in that time, and the final requests
-   * follow this call. Not called when the run ends with a violation or exceeds its budget.
+   * Checks what must have happened by the end of the run. A run with such a monitor ends when the scenario's `settle` time after
+   * the heal has passed; other runs end with the last response. In most runs of your own protocols, no client sends anything in
+   * that time, and the final requests follow this call. Not called when the run ends with a violation or exceeds its budget.
    */
   end?(atMs: Ms): void;
   /**
-   * With `end`: whether something that must happen by the end is still missing. The run then goes on after its last response until nothing is
-   * missing, and `end` is called only if something still is when the scenario's `settle` has passed. The digest covers the run up to its last
-   * response. In most runs of your own protocols, the final requests also wait until nothing is missing, so that they cannot cause what is awaited.
+   * With `end`: whether something that must happen by the end is still missing. The run then continues after its last response
+   * until nothing is missing, and `end` is called only if something is still missing when the scenario's `settle` time has
+   * passed. The digest covers the run up to its last response. In most runs of your own protocols, the final requests also wait
+   * until nothing is missing, so that they cannot cause the awaited event.
    */
   awaits?(): boolean;
   /** With `awaits`: what is missing counts even if the faults went beyond what the protocol tolerates, or clients got no response. */
@@ -151,7 +170,10 @@ export interface Monitor {
 export interface CatchUpFacts {
   /** With `{ applied: "installed" }`, the fact `installed { index: 9 }` counts as `applied` for every index up to 9. */
   readonly snapshots?: Readonly<Record<string, string>>;
-  /** A fact and its field that lists the members, such as "configured.servers". A server that it has ever omitted need not catch up. */
+  /**
+   * A fact and its field that lists the members, such as "configured.servers". A server that this list has ever omitted need not
+   * catch up.
+   */
   readonly members?: string;
 }
 
@@ -159,13 +181,14 @@ export interface CatchUpFacts {
 export interface Invariant {
   readonly name: string;
   /**
-   * A lemma behind the theorems, which fails earlier than they do: at a broken promise, not at its consequence. A scenario that expects a
-   * violation of another check leaves lemmas out, so that a counterexample keeps failing at the check that it was found by.
+   * Marks a lemma behind the theorems. A lemma fails earlier than the theorems: when a promise is broken, not when the
+   * consequence appears. A scenario that expects a violation of another check omits the lemmas, so that a counterexample keeps
+   * failing at the check that found it.
    */
   readonly lemma?: true;
   /**
-   * What the monitor waits for need not happen in a correct system. Without this, a campaign in which it observed nothing is inconclusive,
-   * unless the monitor fails at every one of its facts.
+   * Declares that the events that the monitor waits for may never happen in a correct system. Without this field, a campaign in
+   * which the monitor observed nothing is inconclusive, unless the monitor fails at every one of its facts.
    */
   readonly never?: true;
   /** The property in one sentence. */
@@ -174,13 +197,16 @@ export interface Invariant {
   monitor(cluster: ClusterView, fail: ReportViolation): Monitor;
 }
 
-/** The values in a violation's sentence, by what they mean: `{ node: "n3", term: 4 }`. The story shows the events that have them. */
+/**
+ * The values in a violation's sentence, by their meaning: `{ node: "n3", term: 4 }`. The story shows the events that contain
+ * these values.
+ */
 export type ViolationData = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
 /**
- * Ends the run with a violation. `code` is a short name for what is wrong ("two-leaders"), unique within its invariant. Keep it when you
- * reword the sentence, as baselines recognise a known failure by it. Without a code they compare the sentence, less its names and
- * numbers.
+ * Ends the run with a violation. `code` is a short name for what is wrong ("two-leaders"), unique within its invariant. Keep the
+ * code when you reword the sentence, because baselines recognise a known failure by its code. Without a code, they compare the
+ * sentence and ignore its names and numbers.
  */
 export type ReportViolation = (sentence: string, code?: string, data?: ViolationData) => void;
 

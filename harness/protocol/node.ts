@@ -29,44 +29,48 @@
  * leaves its request without a response. Any other unhandled rejection is a violation, and so is waiting for something outside the simulation.
  *
  * ## Data
- * Messages, disk records, facts, timer data and results are plain data: null, booleans, finite numbers, strings, bigints, arrays and
- * plain objects of these. A field that is undefined counts as absent. Anything else (a Map, a class instance, a function) is an error
- * that names the field. Data is frozen when you pass it, so changing it afterwards throws: send a copy. All but results may also contain
- * a Uint8Array or a Buffer, which is copied when you pass it and again for each receiver and each read.
+ * Messages, disk records, facts, timer data and results are plain data: null, booleans, finite numbers, strings, bigints, arrays
+ * and plain objects of these. A field that is undefined counts as absent. Anything else (a Map, a class instance, a function) is
+ * an error that names the field. Data is frozen when you pass it, so changing it afterwards throws: send a copy. Everything
+ * except results may also contain a Uint8Array or a Buffer, which is copied when you pass it and again for each receiver and each
+ * read.
  *
  * ## Messages
  * A protocol chooses its `transport`:
  *
- * - **datagram**: each message may be lost, duplicated, delayed or overtaken by later ones.
- * - **stream**: there is one connection between each two servers. Its messages arrive once and in order. A message that the network loses
- *   is sent again, and arrives late. When the connection closes (a partition longer than its timeout, a crash, a fault), messages on their
- *   way are lost. Both ends, one or neither may learn of it at once, through `onDisconnect`. Servers connect at the start, and again after
- *   each break; `onConnect` tells each end. Messages sent without a connection are lost.
+ * - **datagram**: each message may be lost, duplicated, delayed or overtaken by later messages.
+ * - **stream**: there is one connection between each pair of servers. Its messages arrive once and in order. A message that the
+ *   network loses is sent again, and arrives late. When the connection closes (a partition longer than its timeout, a crash, a
+ *   fault), messages on their way are lost. Both ends, one or neither may learn of it at once, through `onDisconnect`. Servers
+ *   connect at the start, and again after each break; `onConnect` tells each end. Messages sent without a connection are lost.
  *
- * A node may send messages to itself. They are delayed like others, but never lost or duplicated, and no partition stops them.
+ * A node may send messages to itself. They are delayed like other messages, but never lost or duplicated, and no partition stops
+ * them.
  *
  * ## Disk
- * A disk has named records and append-only logs. Reads return the node's own writes at once. A write is sure to survive a crash only if a
- * `sync()` after it has taken effect. **Any subset of the other writes may survive**, except that writes to the same record or log keep
- * their order. A record is replaced as a whole: after a crash it holds the old or the new value. The last append to a log may be torn,
- * and then reads as TORN. So a log may come back with missing entries, a torn entry, or entries that were truncated without a sync:
- * number the entries, and on recovery keep the complete ones up to the first gap. A fault may also wipe a disk while its server is down;
- * then it is empty.
+ * A disk has named records and append-only logs. Reads return the node's own writes at once. A write is sure to survive a crash
+ * only if a `sync()` after it has taken effect. **Any subset of the other writes may survive**, except that writes to the same
+ * record or log keep their order. A record is replaced as a whole: after a crash it holds the old or the new value. The last
+ * append to a log may be torn, and then reads as TORN. So a log may come back with missing entries, a torn entry, or entries that
+ * were truncated without a sync: number the entries, and on recovery keep the complete entries up to the first gap. A fault may
+ * also wipe a disk while its server is down; then it is empty.
  *
  * ## Disk errors
- * Faults can make ctx.disk throw a DiskError: "damaged" when a record or entry no longer matches its checksum, "unreadable" when a read
- * fails, "full" when a write finds no space. **If a handler does not catch it, the process dies, like a real one that panics**: the
- * effects recorded before the error are applied, and the node is started again after 500 ms to 1 s, repeatedly while the disk fails. That
- * is not a violation. A handler may catch the error instead, to respond with ctx.fail, or to restore a damaged record from its peers (a
- * write replaces it, a truncate removes it). The heal ends these errors, but damaged data stays damaged.
+ * Faults can make ctx.disk throw a DiskError: "damaged" when a record or entry no longer matches its checksum, "unreadable" when
+ * a read fails, "full" when a write finds no space. **If a handler does not catch it, the process dies, like a real process that
+ * panics**: the effects recorded before the error are applied, and the node is started again after 500 ms to 1 s, repeatedly
+ * while the disk fails. That is not a violation. A handler may catch the error instead, to respond with ctx.fail, or to restore a
+ * damaged record from its peers (a write replaces it, a truncate removes it). The heal ends these errors, but damaged data stays
+ * damaged.
  *
  * A disk may also lose synced writes without any error: because a sync did nothing, or because an old backup was restored. `tolerates`
  * states on how many servers the protocol survives a loss of durable data, and faults stay within it. A sync may take time; the node is
  * busy until it is done.
  *
  * ## Byzantine faults
- * Some faults make a server lie: it sends different messages to different servers, repeats old messages, or has a field of its messages
- * changed. They are allowed only for protocols that list them in `bears`. For others the scenario must say `beyond: true`.
+ * Some faults make a server lie: it sends different messages to different servers, repeats old messages, or has a field of its
+ * messages changed. They are allowed only for protocols that list them in `bears`. For other protocols the scenario must set
+ * `beyond: true`.
  *
  * ## Time
  * ctx.now() is the node's wall clock in milliseconds. It may be wrong, run too fast or too slow, and jump. ctx.elapsed() is a stopwatch
@@ -85,8 +89,8 @@
  * variable of the module would carry state from one run into the next, and the digest check reports that.
  *
  * ## Facts, invariants, goals
- * ctx.fact("leader", { term }) states that something happened. **Invariants check facts**, never the fields of nodes. Write the fact
- * after the effect that makes it true. A crash between the two loses the fact, so onStart states again what the disk holds.
+ * ctx.fact("leader", { term }) records that something happened. **Invariants check facts**, never the fields of nodes. Write the
+ * fact after the effect that makes it true. A crash between the two loses the fact, so onStart records again what the disk holds.
  * ctx.sometimes("second leader elected") marks a situation that a good set of runs reaches at least once.
  *
  * ## Membership changes
@@ -97,26 +101,29 @@
  * On a server, ctx.peers and ctx.nodes() stay the initial members.
  *
  * ## Spares
- * Spares are the servers that can be added. A role with `membership` gets them by itself; `spare: 2` in a scenario sets their number. They
- * run from the start with an empty disk, but are not in ctx.peers and ctx.nodes(), only in ctx.spares. Their names continue those of the
- * members (n6, n7), and their own ctx.peers are the members. Clients send requests to members only, but follow a redirect to a spare.
- * Faults hit spares like other servers, but under membership changes only once they are being added.
+ * Spares are the servers that can be added. A role with `membership` gets spares automatically; `spare: 2` in a scenario sets
+ * their number. They run from the start with an empty disk, but are not in ctx.peers and ctx.nodes(), only in ctx.spares. They
+ * are numbered after the members (n6, n7), and a spare's ctx.peers are the members. Clients send requests to members only, but
+ * follow a redirect to a spare. Faults hit spares like other servers, but under membership changes only once they are being
+ * added.
  *
  * ## Orders
- * An operator can tell a running node to do something, such as "add-server". The protocol lists its `orders`, and a scenario gives one
- * with `operate: leader, order: add-server`. The node receives it as an event of its own: later if it is paused, never if it is down. An
- * order has no response. Use a fact to state its result.
+ * An operator can tell a running node to do something, such as "add-server". The protocol lists its `orders`, and a scenario
+ * gives one with `operate: leader, order: add-server`. The node receives it as a separate event: later if it is paused, never if
+ * it is down. An order has no response. Use a fact to record its result.
  *
  * ## Clients
- * Clients are nodes named c1, c2 ..., but not part of `peers`. The default client sends each operation to one server and waits. It
- * follows redirects, sends the same request again if the policy says `retry`, and after a timeout records the outcome "info": the
- * operation may or may not have happened. Requests and responses may be lost or delayed, but the network never duplicates them. A retry has
- * the same `request.id` and `request.serial`; the serials of a client only grow. The fault `resubmit` sends a request a second time, also
- * after its response. It needs `retry: true`, which says that the protocol applies a repeated request once.
+ * Clients are nodes named c1, c2 ..., but not part of `peers`. The default client sends each operation to one server and waits.
+ * It follows redirects, sends the same request again if the policy says `retry`, and after a timeout records the outcome "info":
+ * the operation may or may not have happened. Requests and responses may be lost or delayed, but the network never duplicates
+ * them. A retry has the same `request.id` and `request.serial`; the serials of a client only grow. The fault `resubmit` sends a
+ * request a second time, also after its response. It needs `retry: true`, which says that the protocol applies a retried request
+ * only once.
  *
- * A protocol whose clients do more than send requests (such as holding a lock) brings its own: `createClient`. Such a client is a node
- * with handlers, timers and clocks. Its onRequest receives the operations of the workload. It exchanges messages with servers through
- * ctx.send and onMessage, and records the outcome of an operation with ctx.reply ("ok"), ctx.fail ("fail") or ctx.giveUp ("info").
+ * A protocol whose clients do more than send requests (such as holding a lock) defines them with `createClient`. Such a client is
+ * a node with handlers, timers and clocks. Its onRequest receives the operations of the workload. It exchanges messages with
+ * servers through ctx.send and onMessage, and records the outcome of an operation with ctx.reply ("ok"), ctx.fail ("fail") or
+ * ctx.giveUp ("info").
  *
  * ## Metrics
  * ctx.count, ctx.gauge and ctx.observe record metrics in virtual time, and every fact is counted as well. They appear in reports and
@@ -150,7 +157,7 @@ export interface MembershipChange {
   readonly server: NodeId;
 }
 
-/** The event handlers of a node. Only `onMessage` is required. All but `inspect` may be async. */
+/** The event handlers of a node. Only `onMessage` is required. All handlers except `inspect` may be async. */
 export interface Node<Msg = unknown, Op = unknown> {
   /** Called at boot and after every restart: the first moment at which the node may act. */
   onStart?(): void;
@@ -158,20 +165,26 @@ export interface Node<Msg = unknown, Op = unknown> {
   onRequest?(request: Request<Op>): void;
   /** For the workload `edits` with `custom` in its mix: the edits that this node can make on its own state. */
   readonly customEdits?: CustomEdits;
-  /** A message has arrived. If it was sent with ctx.rpc, what this returns or resolves to is the response, even if that is undefined. */
+  /**
+   * A message has arrived. If it was sent with ctx.rpc, the value that this handler returns or resolves to is the response, even
+   * if the value is undefined.
+   */
   onMessage(from: NodeId, message: Msg): void;
   onTimer?(name: string, data?: unknown): void;
   /** The operator gives one of the protocol's orders. */
   onOrder?(order: string): void;
-  /** The operator asks to add or remove a server. Respond with ctx.reply once that is committed, or with ctx.fail or ctx.redirect. */
+  /**
+   * The operator asks to add or remove a server. Respond with ctx.reply once the change is committed, or with ctx.fail or
+   * ctx.redirect.
+   */
   onMembershipChange?(request: Request<MembershipChange>): void;
   /** Streams: a connection to this server was opened. */
   onConnect?(peer: NodeId): void;
   /** Streams: the connection to this server was closed, as far as this node can tell. */
   onDisconnect?(peer: NodeId): void;
   /**
-   * Returns the node's state for reports, coverage and invariants. Default: the object's fields. It must change nothing, and of ctx it may
-   * call only `now` and `elapsed`, as in `{ holdsLease: ctx.elapsed() < this.leaseEnd }`.
+   * Returns the node's state for reports, coverage and invariants. Default: the object's fields. It must change nothing, and the
+   * only methods of ctx that it may call are `now` and `elapsed`, as in `{ holdsLease: ctx.elapsed() < this.leaseEnd }`.
    */
   inspect?(): unknown;
 }
@@ -188,7 +201,10 @@ export interface Context<Msg = unknown, Result = unknown, Responses = Unchecked>
   readonly role: string;
   /** All other servers without the spares, in the order of their declaration. */
   readonly peers: readonly NodeId[];
-  /** All servers of a role, or all servers, this node included. Spares are not. Only for clients does it follow membership changes. */
+  /**
+   * Returns all servers of a role, or all servers if no role is given. The list includes this node, but no spares. It follows
+   * membership changes only in clients.
+   */
   nodes(role?: string): readonly NodeId[];
   /** Servers that run but are not members at the start. Contains this node if it is a spare. */
   readonly spares: readonly NodeId[];
@@ -204,9 +220,9 @@ export interface Context<Msg = unknown, Result = unknown, Responses = Unchecked>
   /** Sends the message to each receiver (default: all peers), in a random order. */
   broadcast(message: Msg, to?: readonly NodeId[]): void;
   /**
-   * Sends the message once, and resolves to what the receiver's onMessage returns. The network treats both like any other message, so the
-   * receiver may handle a call twice. A response without a `type` travels as "<type of the call>-response". It is dropped if the caller
-   * has crashed meanwhile.
+   * Sends the message once, and resolves to what the receiver's onMessage returns. The network treats the call and the response
+   * like any other message, so the receiver may handle a call twice. A response without a `type` travels as "<type of the
+   * call>-response". The response is dropped if the caller has crashed meanwhile.
    * @throws RpcTimeoutError, as a rejection, if no response arrives in time. The call may still take effect.
    */
   rpc<Call extends Msg & { readonly type: keyof Responses & string }>(
@@ -218,7 +234,7 @@ export interface Context<Msg = unknown, Result = unknown, Responses = Unchecked>
   reply(request: Request, result: Result): void;
   /** Responds that the operation did not happen and never will. If that is not certain, send no response: the client will record "info". */
   fail(request: Request, reason: string): void;
-  /** Tells the client to ask `to`, or any other server. The operation did not happen through this request. */
+  /** Tells the client to send the request to `to`, or to any other server. The operation did not happen through this request. */
   redirect(request: Request, to?: NodeId): void;
 
   /** Sets a timer that fires once, after `afterMs` on the node's stopwatch. It replaces an earlier timer of the same name. */
@@ -229,7 +245,7 @@ export interface Context<Msg = unknown, Result = unknown, Responses = Unchecked>
 
   /** Adds a line to the log of the run. It costs nothing when no log is kept. */
   log(message: string, data?: unknown): void;
-  /** States that something happened, for invariants. */
+  /** Records that something happened, for invariants. */
   fact(name: string, data?: object): void;
   /** Marks a situation that a good set of runs reaches at least once. The protocol's `goals` must list it. */
   sometimes(goal: string): void;
@@ -244,7 +260,10 @@ export interface Context<Msg = unknown, Result = unknown, Responses = Unchecked>
 
 /** The options of ctx.rpc. */
 export interface RpcOptions {
-  /** How long to wait for the response, in ms on the caller's stopwatch. With Infinity, a lost message makes it wait forever. */
+  /**
+   * How long to wait for the response, in ms on the caller's stopwatch. With Infinity, a lost message makes the caller wait
+   * forever.
+   */
   readonly timeoutMs: Ms;
 }
 
@@ -277,16 +296,19 @@ export interface Disk {
   /** @throws DiskError when the disk is full */
   write(name: string, value: unknown): void;
   log<Entry = unknown>(name: string): Log<Entry>;
-  /** Makes all earlier writes durable, once this effect has been applied; with a name only those to this record or log. */
+  /**
+   * Makes all earlier writes durable, once this effect has been applied. With a name, it covers only the writes to that record or
+   * log.
+   */
   sync(name?: string): void;
   /**
-   * Resolves when all earlier writes are durable, which takes 0.5 to 5 ms on a healthy disk. Unlike with `sync`, the node handles other
-   * events meanwhile. What it writes in that time is not covered.
+   * Resolves when all earlier writes are durable, which takes 0.5 to 5 ms on a healthy disk. Unlike with `sync`, the node handles
+   * other events meanwhile. Writes that the node makes in that time are not covered.
    */
   flush(): Promise<void>;
 }
 
-/** An append-only log on a disk. Indexes start at 0. Its methods throw a DiskError like those of Disk. */
+/** An append-only log on a disk. Indexes start at 0. Its methods throw a DiskError, as the methods of Disk do. */
 export interface Log<Entry = unknown> {
   readonly length: number;
   get(index: number): Entry | Torn | undefined;

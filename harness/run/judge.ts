@@ -104,13 +104,13 @@ function countOperations({ plan, recording }: Recorded<Prepared>): Run["operatio
 function countEffects({ prepared, plan, recording }: Recorded<Prepared>, { verdict }: Finding): Run["effects"] {
   const effects: Record<string, number> = {};
   for (const { id } of plan.faults) effects[id] = recording.effects.get(id) ?? 0;
-  // A change of members that was not accepted can cause a failure, but a pass says nothing about it. An enumeration is exempt,
-  // because it ends at the first fault without an effect.
+  // A membership change that was not accepted can cause a failure, but a passing run has not tested the change. An enumeration is
+  // exempt, because it ends at the first fault without an effect.
   if (verdict === "valid" && !enumerates(prepared.scenario)) for (const id of recording.unacceptedFaults ?? []) effects[id] = 0;
   return effects;
 }
 
-/** `findings` are those of all checkers that were asked, and `checked` is their verdict. */
+/** `findings` has the findings of all checkers that were called, and `checked` is their combined verdict. */
 function observationsOf(recorded: Recorded<Prepared>, findings: readonly Finding[], checked: Finding): Observation[] {
   const { prepared, recording } = recorded;
   const ofSetUp = [prepared.scenario, prepared.protocol].flatMap((source) => source.observations ?? []);
@@ -121,7 +121,10 @@ function observationsOf(recorded: Recorded<Prepared>, findings: readonly Finding
   ];
 }
 
-/** What else has gone wrong in a run that something lacking has made inconclusive. A baseline accepts each of these separately. */
+/**
+ * Lists the other failures of a run that is inconclusive because it used something that the simulation lacks. A baseline accepts
+ * each of these failures separately.
+ */
 function doubtedResults({ scenario }: Prepared, checked: Finding, observations: readonly Observation[]): Observation[] {
   const failures = observations.filter((one) => classOf(one, scenario.allow) === "failure").map(({ code }) => code);
   const ofChecks = checked.verdict === "valid" ? [] : [checked.verdict === "invalid" ? checked.violation.check : "all checks"];

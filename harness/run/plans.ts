@@ -1,7 +1,9 @@
 /**
- * Makes the plan of each seed of a scenario, and the planning runs on which the plans depend. A planning run is an ordinary run that is not
- * judged: a strategy watches it to learn which events it can aim at. The dry run of Linux servers, a start without faults, is another thing,
- * and is made in servers/plans.ts. The costs in `summary.json` have the reason "dry-run" for it and for the runs of `countEvents`.
+ * Makes the plan of each seed of a scenario, and the planning runs on which the plans depend.
+ *
+ * A planning run is an ordinary run that is not judged: a strategy watches it to learn which events it can aim at. It is not the
+ * same as the dry run of Linux servers, which is a start without faults and is made in servers/plans.ts. The costs in
+ * `summary.json` use the reason "dry-run" both for that dry run and for the runs of `countEvents`.
  */
 
 import type { Reruns } from "../check/checkers/reruns.ts";
@@ -26,19 +28,22 @@ import { enumeratedEffect, enumerates, rootSeed, strategyOf } from "./seeds.ts";
 import { record } from "./simulate.ts";
 import { abandonable } from "./stoppable.ts";
 
-/** What planning runs and dry runs have shown: of the scenario, or of each cluster that it generates. */
+/** The results of the planning runs and dry runs, either for the scenario or for each cluster that it generates. */
 export interface DryRuns {
   counts?: EventCounts;
   idleScale?: IdleScale;
   bySize?: Map<string, DryRuns>;
 }
 
-/** The planning runs that count events are few, since each costs as much as a run that may find something. Their seeds are used for nothing else. */
+/**
+ * The seeds of the planning runs that count events. They are used for nothing else. There are only a few, because each planning
+ * run costs as much as a run that may find a bug.
+ */
 const censusSeeds = [-1_000, -1_001, -1_002, -1_003];
 
 const recordForPlan: typeof record = (...given) => forReason("plan", () => record(...given));
 
-/** What generates the plans of one cluster. */
+/** The objects that generate the plans of one cluster. */
 interface Generators {
   readonly reruns: Reruns;
   readonly context: PlanContext;
@@ -61,7 +66,7 @@ export class Plans implements SeedPlans {
     this.dryRuns = dryRuns;
   }
 
-  /** Returns the explicit plan, one that the workload has found, or one that the strategy has made from a generated plan. */
+  /** Returns the explicit plan, a plan that the workload has found, or a generated plan as the strategy has changed it. */
   plan(seed: number): Plan {
     const explicit = this.explicitPlan(seed);
     if (explicit !== undefined) return explicit;
@@ -72,7 +77,10 @@ export class Plans implements SeedPlans {
     return withChoices(this.prepared, this.withFinalEdits(plan, root), root);
   }
 
-  /** Planning runs have none, so strategies do not aim at their events. Real processes would wait in real time, so they do not wait. */
+  /**
+   * Adds the final edits to a plan. Planning runs have no final edits, so strategies do not aim at the events of those edits.
+   * Real processes make the edits without a delay, because they would wait in real time.
+   */
   private withFinalEdits(plan: Plan, seed: number): Plan {
     const { workload, world } = this.prepared;
     if (workload.hasFinalEdits !== true) return plan;
@@ -80,7 +88,10 @@ export class Plans implements SeedPlans {
     return { ...plan, finalEditsAfterUs: world.repeats ? this.knownFinalEdits(seed) : 0 };
   }
 
-  /** The plan of the first seed, if the workload wants it calm. Changes of version stay, and an enumeration needs all of its seeds. */
+  /**
+   * Returns a plan without faults for the first seed, if the workload asks for that. Version changes stay in the plan. An
+   * enumeration is exempt, because it needs all of its seeds.
+   */
   private withoutFaults(seed: number): Plan | undefined {
     const { scenario, workload, faults } = this.prepared;
     if (seed !== 1 || workload.beginsWithoutFaults !== true || enumerates(scenario)) return undefined;
@@ -88,7 +99,7 @@ export class Plans implements SeedPlans {
     return { ...plan, faults: plan.faults.filter(({ fault }) => faults.get(fault)?.traits?.changesVersion === true) };
   }
 
-  /** They are stored in the plan, so that shrinking keeps them when it removes a server or tries another seed. */
+  /** Stores the start offsets in the plan, so that shrinking keeps them when it removes a server or tries another seed. */
   private withStartOffsets(plan: Plan, seed: number): Plan {
     const { scenario, system, workload } = this.prepared;
     const startOffsetsUs = startOffsetsOf({ scenario, protocol: system, workload }, plan, rootSeed(scenario, seed));
@@ -117,12 +128,12 @@ export class Plans implements SeedPlans {
     return this.generators.generate(roots(rootSeed(this.prepared.scenario, seed)).plan, enumeratedEffect(seed));
   }
 
-  /** Takes the steps that follow the strategy. */
+  /** Applies the planning steps that come after the strategy. */
   protected complete(plan: Plan, seed: number): Plan {
     return aimOperations(this.prepared, plan, seed);
   }
 
-  /** Most strategies rely on planning runs, which say nothing about a run that will go differently. */
+  /** Most strategies rely on planning runs, which are of no use if runs are not repeatable. */
   protected get strategy(): StrategyName {
     return this.prepared.world.repeats ? strategyOf(this.prepared.scenario) : "random";
   }
@@ -166,7 +177,10 @@ export class Plans implements SeedPlans {
     };
   }
 
-  /** Planning runs and dry runs have no planted bug, so that runs with and without it have the same plans and can be compared. */
+  /**
+   * Planning runs and dry runs have no planted bug, so that runs with and without the bug have the same plans and can be
+   * compared.
+   */
   protected forDryRuns(): Prepared {
     return withoutPlantedBug(withoutLemmas(this.prepared));
   }
@@ -181,7 +195,10 @@ export class Plans implements SeedPlans {
     return census.counts();
   }
 
-  /** The rest of a run of Node.js processes is worth saving. That of Linux servers may be reused by a later run. */
+  /**
+   * Runs a plan for a strategy. A run of Node.js processes stops at `untilUs` to save time. A run of Linux servers continues to
+   * its end, because a later run may reuse it.
+   */
   private observeUntil(prepared: Prepared, seed: number, plan: Plan, observer: Observer, untilUs: number | undefined): void {
     const { hasProcesses, hasExecutables } = prepared.world.policy;
     if (untilUs === undefined || !hasProcesses || hasExecutables) {

@@ -22,7 +22,10 @@ import { withBuiltInMaintenance } from "./servers/built-in-maintenance.ts";
 
 export type { DryRuns };
 
-/** @throws when the scenario was loaded with another catalogue. */
+/**
+ * Resolves the names in a scenario, and chooses the strategy that plans its seeds.
+ * @throws if the scenario was loaded with another catalogue.
+ */
 export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
   return prepareSharing(scenario, catalogue, {});
 }
@@ -31,7 +34,7 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
 export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared {
   const { knownFindings, ...plain } = given;
   if (knownFindings !== undefined && given.explicit === undefined) {
-    // Plans rest on dry runs, which must end as they do in the campaign.
+    // Plans depend on dry runs, which must end as they do in the campaign.
     const planning = prepareSharing(plain, catalogue, shared);
     return { ...planning, scenario: { ...planning.scenario, knownFindings } };
   }
@@ -69,7 +72,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   };
   const plans: SeedPlans = new Plans(prepared, catalogue, shared);
   if (scenario.fewest === undefined) return prepared;
-  // With a range such as `nodes: 3..5`, each seed picks a size, and each size has plans of its own.
+  // With a range such as `nodes: 3..5`, each seed picks a size, and each size has separate plans.
   return { ...prepared, ...plansBySize(scenario, catalogue, shared), learn: () => {}, covered: () => undefined };
 }
 
@@ -85,7 +88,7 @@ function checkersFor(scenario: Scenario, workload: Prepared["workload"], world: 
 }
 
 function invariantsFor(scenario: Scenario, protocol: Prepared["protocol"], catalogue: Catalogue): Prepared["invariants"] {
-  // A lemma is an invariant that fails earlier than the others, at the cause. See `lemma` in protocol/monitor.ts.
+  // A lemma is an invariant that fails earlier than the other invariants, at the cause. See `lemma` in protocol/monitor.ts.
   return [
     ...protocol.invariants.filter(
       ({ name, lemma }) =>
@@ -102,7 +105,7 @@ function sizeOf({ servers, clients }: Scenario): string {
   return [...servers.map(({ id }) => id), ...clients].join();
 }
 
-/** Faults are generated for a cluster, so each size has plans of its own. */
+/** Faults are generated for a cluster, so each size has separate plans. */
 function plansBySize(
   scenario: Scenario,
   catalogue: Catalogue,
@@ -126,8 +129,9 @@ function plansBySize(
 }
 
 /**
- * Not if the scenario looks for a violation of another check. A saved counterexample that accepts any violation keeps its own, so it must
- * name a lemma under `check` (see `asCounterexample`).
+ * Whether a lemma is checked. It is not checked if the scenario looks for a violation of another check. A saved counterexample
+ * that accepts any violation must keep failing at its original check, so it has to name a lemma under `check` (see
+ * `asCounterexample`).
  */
 function checksLemma({ expect, explicit }: Scenario, name: string): boolean {
   if (expect.kind !== "violation" || expect.check === name) return true;

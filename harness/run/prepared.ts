@@ -1,4 +1,4 @@
-/** A scenario with everything that it names looked up: what simulating, judging and shrinking work on. */
+/** A scenario in which all names are resolved. It is the input for simulating, judging and shrinking. */
 
 import type { Assessment } from "../alerts/monitoring/assess.ts";
 import type { Checker } from "../check/checkers/checker.ts";
@@ -15,15 +15,15 @@ export interface Prepared extends Setup, SeedPlans {
   /** The same object as `protocol`, under a name that also fits an app or a compose file. */
   readonly system: System;
   readonly world: World;
-  /** The functions that its kind of system supplies. */
+  /** The functions that the scenario's kind of system supplies. */
   readonly kind: Kind<Prepared>;
-  /** Those of the workload's checkers that the scenario asks for. Invariants and liveness are always judged. */
+  /** The workload's checkers that the scenario asks for. Invariants and liveness are always judged. */
   readonly checkers: readonly Checker[];
-  /** With `observe`: how the alerts of a run fared. */
+  /** With `observe`: how the alerts of a run performed. */
   readonly assess?: ((recording: Recording) => Assessment | undefined) | undefined;
   /** Hides the secrets that are known so far. */
   readonly mask?: Mask;
-  /** The files of data that its workload names, by their paths. */
+  /** The data files that the workload names, by their paths. */
   readonly documents?: Readonly<Record<string, unknown>> | undefined;
 }
 
@@ -32,7 +32,7 @@ export function withoutPlantedBug(prepared: Prepared): Prepared {
   return { ...prepared, mutant: undefined, mutation: undefined };
 }
 
-/** For runs that only plan others: a lemma or an invariant must not change which schedules are tried. */
+/** For runs that only plan other runs: a lemma or an invariant must not change which schedules are tried. */
 export function withoutLemmas(prepared: Prepared): Prepared {
   const invariants = prepared.invariants.filter(
     ({ name, lemma }) => lemma !== true && !isScenarioInvariant(prepared.scenario, name),
@@ -45,7 +45,7 @@ export function isScenarioInvariant({ invariants = [] }: Scenario, check: string
   return invariants.some((shape) => invariantName(shape) === check);
 }
 
-/** The explicit scenario names the lemma that its violation breaks, as it would be left out otherwise. */
+/** Adds the violated lemma to the checks of the explicit scenario, which would otherwise omit that lemma. */
 export function asCounterexample({ invariants }: Prepared, explicit: Scenario, violation: Violation | undefined): Scenario {
   const lemma = invariants.find(({ name, lemma }) => lemma === true && name === violation?.check);
   if (lemma === undefined || explicit.check.includes(lemma.name)) return explicit;

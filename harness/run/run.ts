@@ -28,13 +28,13 @@ export interface Run extends RunVerdict, RunActivity, RunObservations, PlanAddit
   readonly figures: Figures;
   /** For a protocol under `tolerated`: its longest outage and the size of its cluster. */
   readonly extent?: Extent;
-  /** For a failing run that took long: its time in ms, and its plan, with which it can be reported after an interrupt. */
+  /** For a failing run that took long: its duration in ms and its plan, so that the run can be reported after an interrupt. */
   readonly slow?: { readonly tookMs: number; readonly plan: Plan };
-  /** For a failing run that had control runs, so that its traced repetition needs none. */
+  /** Set for a failing run that had control runs, so that its traced rerun can skip them. */
   readonly corrections?: Corrections;
 }
 
-/** The fields of a recording that its control runs have changed. They hold for every repetition with that digest. */
+/** The fields of a recording that its control runs have changed. They hold for every rerun with that digest. */
 export type Corrections = Partial<PlayedRecording> & Pick<PlayedRecording, "digest">;
 
 export interface RunVerdict {
@@ -46,11 +46,14 @@ export interface RunVerdict {
   readonly unknown?: string;
   /** That reason as a code of `seedquake explain`. */
   readonly unknownCode?: Code;
-  /** Says how faults have destroyed more durable state than the system tolerates. It has no final period. */
+  /** Describes how faults have destroyed more durable state than the system tolerates. The text has no final period. */
   readonly exceeded?: string;
   /** Only with a violation: the servers whose durable state a fault has wiped, set back or damaged. */
   readonly destroyed?: readonly string[];
-  /** Only with a violation: how many final requests were sent before it, if any. Those of a stall are its victims, and do not count. */
+  /**
+   * Only with a violation: how many final requests were sent before the violation, if any. In a stall the final requests are the
+   * victims, so they are not counted.
+   */
   readonly finalRequests?: number;
   /** For a reactive run that has failed: the ordinary plan that repeats it. */
   readonly playedPlan?: Plan;
@@ -61,20 +64,29 @@ export interface RunActivity {
   /** The run has ended before its workload, as planned. */
   readonly skipsWorkload?: true;
   readonly events: number;
-  /** For a run with oversized handlers: its effects and promises beyond those that so many events usually have. Budgets count each as an event. */
+  /**
+   * For a run with oversized handlers: the number of its effects and promises beyond what is usual for its number of events.
+   * Budgets count each of them as an event.
+   */
   readonly excessWork?: number;
   readonly messages: number;
   /** What became of the messages. */
   readonly post: MessageFates;
   /** The length of the run in virtual time, in µs. */
   readonly virtualUs: number;
-  /** `asked` counts the planned operations, and the others those that were invoked. Final requests are not counted. */
+  /**
+   * `asked` counts the planned operations, and the other fields count the operations that were invoked. Final requests are not
+   * counted.
+   */
   readonly operations: { readonly asked: number; readonly ok: number; readonly fail: number; readonly info: number };
   /** Absent for a workload with a script, whose search reports what it has exercised. */
   readonly operationKinds?: KindCounts;
-  /** The time from the first final request until every client had its responses, in µs. Absent if one never had. */
+  /**
+   * The time from the first final request until every client had its responses, in µs. Absent if some client never got its
+   * responses.
+   */
   readonly settledUs?: number;
-  /** By the planned fault's id: how often it really had an effect. A planned fault without one is listed with 0. */
+  /** By the planned fault's id: how often it really had an effect. A planned fault without an effect is listed with 0. */
   readonly effects: Readonly<Record<string, number>>;
   /** The names of the goals that the run has reached, sorted. */
   readonly goals: readonly string[];
@@ -82,7 +94,7 @@ export interface RunActivity {
   readonly membership?: ChangeCounts;
   /** In a scenario with `old`: the names of the mixtures of versions that ran. */
   readonly mixtures?: readonly string[];
-  /** With `observe`: how each alert fared. */
+  /** With `observe`: how each alert performed. */
   readonly alerts?: Scores;
 }
 
@@ -92,7 +104,7 @@ export interface RunObservations {
   readonly notes?: readonly string[];
   /** Set if a process was started again after the system was ready, for whatever reason. */
   readonly hasRestart?: true;
-  /** What the run has observed; absent if there are none. */
+  /** The observations of the run. Absent if there are none. */
   readonly observations?: readonly Observation[];
   /** With the workload `api`: what its search tested. */
   readonly coverage?: Coverage;
@@ -108,15 +120,15 @@ export interface RunObservations {
 export interface PlanAdditions {
   /** The strategy has generated options, added clients, given orders, removed servers, or made an outage very long. */
   readonly hasExtras?: true;
-  /** The strategy has added a long outage, or faults after rare events, so there are more than the scenario asks for. */
+  /** The strategy has added a long outage, or faults after rare events, so there are more faults than the scenario asks for. */
   readonly hasAddedFaults?: true;
 }
 
-/** A run with everything kept. Its digest equals that of the bare run. */
+/** A run with its full trace and history. Its digest is the same as without tracing. */
 export interface TracedRun extends Run, TracedServerRun {
-  /** The kind of world that made it; default "protocol". */
+  /** The kind of world that made the run; default "protocol". */
   readonly world?: WorldKind;
-  /** The kind of its system, which selects the form of its story. Default: "protocol". */
+  /** The kind of system, which selects the form of the run's story. Default: "protocol". */
   readonly story?: KindName;
   /** The ids of the faults that have no name from the user, such as "kill-1.3". */
   readonly unnamedFaults?: readonly string[];
@@ -133,7 +145,7 @@ export interface TracedRun extends Run, TracedServerRun {
   readonly judgements?: readonly Judgement[];
   /** With `observe`: the series, alerts and spans of the monitor. */
   readonly observed?: Observed;
-  /** For a report: the same run without the mutant or the planted bug, if it has one and failed. */
+  /** For a report: the same run without the mutant or the planted bug, if this run has such a bug and failed. */
   readonly correct?: TracedRun;
   /** For the report of a failure with `old`: the versions that fail in the same way by themselves. */
   readonly failsAlone?: readonly ("old" | "new")[];
@@ -143,7 +155,10 @@ export interface TracedRun extends Run, TracedServerRun {
   readonly nearest?: NearestRun;
 }
 
-/** A run that passes, and differs from a failing one in one thing: it lacks a fault, its operations do not overlap, or it has other delays. */
+/**
+ * A passing run that differs from a failing run in one respect: it lacks a fault, its operations do not overlap, or it has other
+ * delays.
+ */
 export interface NearestRun {
   readonly change:
     | { readonly kind: "without-fault"; readonly id: string }

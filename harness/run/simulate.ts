@@ -21,14 +21,14 @@ export { type RunWatcher, watchingRuns } from "./watchers.ts";
 export interface RunOptions extends WorldOptions {
   /** Replaces the seed's own plan. */
   readonly plan?: Plan;
-  /** `runOnce` calls it with the recording, before that is judged. */
+  /** Called by `runOnce` with the recording, before the recording is judged. */
   readonly onRecording?: (recording: PlayedRecording) => void;
-  /** It gets the result of the control runs. A repetition that is given that as `corrections` does not make them again. */
+  /** Called with the result of the control runs. A rerun that receives this result as `corrections` skips the control runs. */
   readonly onCorrections?: (corrections: Corrections) => void;
   readonly corrections?: Corrections | undefined;
 }
 
-/** Runs a seed and keeps no trace, which is the fast way. A run that cannot be repeated keeps its trace: see `tracedOf`. */
+/** Runs a seed without keeping a trace, which is faster. A run that cannot be repeated does keep its trace: see `tracedOf`. */
 export function runOnce(prepared: Prepared, seed: number, options: RunOptions = {}): Run {
   const recorded = play(prepared, seed, options);
   options.onRecording?.(recorded.recording);
@@ -36,7 +36,10 @@ export function runOnce(prepared: Prepared, seed: number, options: RunOptions = 
   return judge(correctByControlRuns(recorded, options), rerunsFor(recorded, options));
 }
 
-/** Runs a seed and keeps its trace, history, states and evidence. Where runs repeat, its digest equals that of `runOnce`. */
+/**
+ * Runs a seed and keeps its trace, history, states and evidence. If runs are repeatable, the digest is the same as with
+ * `runOnce`.
+ */
 export function runTraced(prepared: Prepared, seed: number, options: RunOptions = {}): TracedRun {
   const recorded = play(prepared, seed, { ...options, trace: true });
   return judgeTraced(correctByControlRuns(recorded, options), rerunsFor(recorded, options));
@@ -47,14 +50,14 @@ export interface MutatedRun {
   readonly seen: MutationSeen;
 }
 
-/** Runs a seed with a planted bug, and reports whether the run reached it. */
+/** Runs a seed with a planted bug, and reports whether the run reached the bug. */
 export function runMutated(prepared: Prepared, seed: number, mutation: Mutation, options: RunOptions = {}): MutatedRun {
   const mutated = { ...options, mutation };
   const recorded = play(prepared, seed, mutated);
   return { run: judgeRun(recorded, rerunsFor(recorded, mutated)), seen: recorded.recording.mutationSeen! };
 }
 
-/** Runs a seed and judges nothing. */
+/** Runs a seed without judging the run. */
 export function record(prepared: Prepared, seed: number, given: RunOptions): PlayedRecording {
   const { plan = prepared.plan(seed) } = given;
   const { setup, options } = prepared.kind.setUp(forSeed(prepared, seed, plan), plan, seed, given);
@@ -77,7 +80,7 @@ export function historyOf(prepared: Prepared, seed: number): TracedRun["history"
   return record(prepared, seed, {}).history;
 }
 
-/** A failing run with its trace: the one that it kept, or that of running it again. */
+/** Returns a failing run with its trace. If the run has kept no trace, it is run again. */
 export function tracedOf(prepared: Prepared, run: Run, options: RunOptions = {}): TracedRun {
   return "trace" in run ? (run as TracedRun) : runTraced(prepared, run.seed, options);
 }
@@ -89,7 +92,10 @@ function play(prepared: Prepared, seed: number, options: RunOptions): Recorded<P
   return { prepared, seed, plan: recording.playedPlan ?? plan, recording };
 }
 
-/** A seed may have a cluster size of its own, and its plan a time to settle and a kind of start. */
+/**
+ * Applies the settings that vary by seed: the seed may choose the cluster size, and its plan the settling time and the kind of
+ * start.
+ */
 function forSeed(prepared: Prepared, seed: number, plan: Plan): Prepared {
   const ofSeed = withSettleOf(scenarioOfSeed(prepared.scenario, seed), plan);
   const scenario = plan.start === undefined ? ofSeed : { ...ofSeed, start: plan.start };
@@ -97,8 +103,8 @@ function forSeed(prepared: Prepared, seed: number, plan: Plan): Prepared {
 }
 
 /**
- * A control run repeats a run without its faults, and shows what is wrong even then. The recording of a service is corrected by it before
- * it is judged. A protocol has no control runs.
+ * A control run repeats a run without its faults, and so shows which problems occur even without faults. The recording of a
+ * service is corrected with this result before it is judged. A protocol has no control runs.
  */
 function correctByControlRuns(recorded: Recorded<Prepared>, { corrections, onCorrections }: RunOptions): Recorded<Prepared> {
   const { prepared, seed, recording, plan } = recorded;
@@ -110,7 +116,7 @@ function correctByControlRuns(recorded: Recorded<Prepared>, { corrections, onCor
   return { ...recorded, recording: corrected };
 }
 
-/** Like `record`, for a run that confirms the result of another. */
+/** Like `record`, for a run that confirms the result of another run. */
 export const recordToConfirm: typeof record = (...given) => forReason("confirm", () => record(...given));
 
 function rerunsFor({ prepared, seed, plan }: Recorded<Prepared>, options: RunOptions): Reruns {

@@ -12,7 +12,7 @@ import type { Prepared } from "./prepared.ts";
 import type { TracedRun } from "./run.ts";
 import type { Ask } from "./verdict.ts";
 
-/** The most characters of a log line that a trace keeps. Digests and facts come from the whole line. */
+/** The maximum number of characters that a trace keeps of a log line. Digests and facts use the whole line. */
 const maxLogLineLength = 2_000;
 
 export function judgeTraced(recorded: Recorded<Prepared>, reruns: Reruns): TracedRun {
@@ -39,7 +39,9 @@ export function judgeTraced(recorded: Recorded<Prepared>, reruns: Reruns): Trace
   return prepared.kind.extendTracedRun(traced, recorded);
 }
 
-/** Computing evidence asks more of a user's model than the verdict did. If the model throws, the verdict still stands. */
+/**
+ * Computing the evidence makes more calls to a user's model than the verdict did. If the model throws, the verdict still stands.
+ */
 function judgementOf(check: string, finding: Finding): Judgement | undefined {
   const { verdict, evidence } = finding;
   if (evidence === undefined) return undefined;
@@ -56,7 +58,10 @@ function judgementOf(check: string, finding: Finding): Judgement | undefined {
   }
 }
 
-/** A fault without a name gets its type and a number. The shrinker calls the losses and delays that it adds "lost" and "late". */
+/**
+ * The id of an unnamed fault is its type and a number. The shrinker uses "lost" and "late" for the losses and delays that it
+ * adds.
+ */
 function isGeneratedId(id: string, { faults }: Prepared): boolean {
   const prefix = /^(.+)-\d+(?:\.\d+)*$/.exec(id)?.[1] ?? "";
   return faults.has(prefix) || prefix === "lost" || prefix === "late";

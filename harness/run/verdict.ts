@@ -1,4 +1,4 @@
-/** Decides the verdict of one run by asking its checkers. campaign/verdict.ts decides that of a whole scenario. */
+/** Decides the verdict of one run by calling its checkers. The verdict of a whole scenario is decided in campaign/verdict.ts. */
 
 import { type Checker, type Finding, valid } from "../check/checkers/checker.ts";
 import { contract, invariants } from "../check/checkers/invariants.ts";
@@ -12,8 +12,9 @@ import type { Prepared } from "./prepared.ts";
 export type Ask = (checker: Checker) => Finding;
 
 /**
- * Any violation of safety counts, also in a run that was cut short. A violation of liveness comes next, since a check of safety often lacks
- * a verdict just because the last reads got no response. A violation that the scenario lists as known goes to `known` instead.
+ * Any safety violation counts, even in a run that was cut short. A liveness violation comes next, because a safety check often
+ * has no verdict only because the last reads got no response. A violation that the scenario lists as known is recorded in `known`
+ * instead.
  */
 export function decideVerdict(recorded: Recorded<Prepared>, known: KnownViolations, ask: Ask): Finding {
   const { prepared, recording } = recorded;
@@ -30,7 +31,7 @@ export function decideVerdict(recorded: Recorded<Prepared>, known: KnownViolatio
   return known.pass(finding).verdict === "invalid" ? finding : safety;
 }
 
-/** Whether the run was cut short, or the system could not be hosted. Clients may then have waited for that reason. */
+/** Whether the run was cut short or the system could not be hosted. Either can be the reason why clients were left waiting. */
 function isDueToHarness(safety: Finding, { recording }: Recorded<Prepared>): boolean {
   return recording.stop !== undefined || (safety.verdict === "unknown" && safety.code === "cannot-host");
 }
@@ -55,7 +56,10 @@ function checkLiveness({ prepared, plan, recording }: Recorded<Prepared>): Findi
   return prepared.kind.review(liveness(settleUs, policy.timeoutMs).judge(recording), recording);
 }
 
-/** A run in which no operation has succeeded shows nothing. Test commands are exempt, since they check while they run. */
+/**
+ * A run in which no operation has succeeded proves nothing. Test commands are exempt, because they make their checks while they
+ * run.
+ */
 function lacksSuccess({ plan, recording }: Recorded<Prepared>): boolean {
   return recording.commands === undefined && plan.operations.length > 0 && nothingSucceeded(recording);
 }

@@ -21,7 +21,10 @@ export interface Catalogue {
   readonly own?: OwnFiles;
   /** The credentials in the environment of this process, which the user's modules may read. No result may show them. */
   readonly secrets?: readonly Variables[];
-  /** Reads a file, such as one of rules, by the path that a scenario file writes. It returns a sentence if it cannot. */
+  /**
+   * Reads a file, such as a rule file, by the path that is written in a scenario file. Returns an error sentence if the file
+   * cannot be read.
+   */
   readonly readBeside?: (scenarioFile: string, written: string) => { readonly name: string; readonly text: string } | string;
 }
 
@@ -129,7 +132,7 @@ export function profilesOf(world: World, servers: Scenario["servers"]): Readonly
   return profiles;
 }
 
-/** By role: how many of these servers may stay away for good. */
+/** By role: how many of these servers may stay unavailable permanently. */
 export function survivesWithout(
   protocol: Protocol,
   scenario: Pick<Scenario, "servers" | "options" | "toleratesFailover">,
@@ -145,7 +148,10 @@ function findOrThrow<T>(list: readonly T[], is: (item: T) => boolean, what: stri
   return found;
 }
 
-/** The invariants that `check` cannot turn off. A protocol's are its own, and those of an app come from its host. */
+/**
+ * The invariants that `check` cannot turn off. A protocol has only the invariants that it defines, while an app gets built-in
+ * invariants from its host.
+ */
 export function builtInInvariantsOf(system: System): System["invariants"] {
   return worldOf(system).runs === "app" ? system.invariants : [];
 }

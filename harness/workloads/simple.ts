@@ -13,9 +13,9 @@ export interface SimpleWorkload<State, Input extends Op, Output> {
   readonly name: string;
   readonly doc: string;
   /**
-   * The operations by name. `n` is unique and grows within a run, so it can serve as a value that is written once. A fast-check arbitrary
-   * may stand for any value, or for the whole operation: `() => ({ f: "put", text: fc.string() })`. It must generate JSON values, and
-   * those of a failure are shrunk.
+   * The operations by name. `n` is unique and grows within a run, so it can serve as a value that is written once. A fast-check
+   * arbitrary may stand for any value, or for the whole operation: `() => ({ f: "put", text: fc.string() })`. The arbitrary must
+   * generate JSON values. The values of a failure are shrunk.
    */
   readonly operations: Readonly<Record<string, (n: number) => Input | WithArbitraries<NoInfer<Input>>>>;
   /** Judges the responses; without a model only the protocol's invariants judge. */
@@ -25,7 +25,10 @@ export interface SimpleWorkload<State, Input extends Op, Output> {
 /** Which operation a plan has at its place `n`. */
 type Choice = { readonly f: string; readonly kind: number; readonly n: number };
 
-/** In a scenario: `./mine.ts: { operations: 30, within: 3s }`. After the heal every client asks each operation once, with its simplest values. */
+/**
+ * Creates a workload from a list of operations. In a scenario, write `./mine.ts: { operations: 30, within: 3s }`. After the heal
+ * every client requests each operation once, with its simplest values.
+ */
 export function simpleWorkload<State, Input extends Op, Output>(simple: SimpleWorkload<State, Input, Output>): Workload<Timed> {
   const { name, doc, operations, model } = simple;
   const kinds = Object.values(operations);
@@ -78,7 +81,7 @@ export function simpleWorkload<State, Input extends Op, Output>(simple: SimpleWo
   };
 }
 
-/** What an operation says beside its name: nothing, its only field, or all of them. */
+/** The arguments of an operation, apart from its name: null, its only field, or all of its fields. */
 function argumentsOf({ f: _name, ...rest }: Op): unknown {
   const fields = Object.values(rest);
   return fields.length > 1 ? rest : (fields[0] ?? null);

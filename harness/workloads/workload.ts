@@ -42,11 +42,13 @@ export interface RunSoFar {
 export interface LostWrites {
   readonly acknowledged: readonly string[];
   readonly lost: readonly string[];
-  /** In a round trip, these have come back more often than once. */
+  /** In a round trip: the writes that have come back more than once. */
   readonly repeated?: readonly string[];
 }
 
-/** How the values of a round trip are read: by an app's own `operate`, or by the HTTP client, in one list or each by itself. */
+/**
+ * How the values of a round trip are read: by an app's own `operate`, or by the HTTP client, in one list or one value at a time.
+ */
 export type RoundTripKind = "own" | "list" | "each-value";
 
 /** The requests with which a service is tested for lost work. Their numbers must be unique in a run. */
@@ -70,7 +72,7 @@ export interface Deployment {
 
 /**
  * `Settings` is the value in the YAML under the workload's name, after defaults.
- * The lengths are exactly what the scenario states, and values are generated without bias.
+ * The lengths are exactly what the scenario specifies, and values are generated without bias.
  */
 export interface Workload<Settings = unknown> {
   readonly name: string;
@@ -83,18 +85,30 @@ export interface Workload<Settings = unknown> {
   check(
     settings: Settings,
   ): readonly { readonly path: readonly (string | number)[]; readonly code?: Code; readonly message: string }[];
-  /** Its settings with the defaults for apps with executables. `written` has only what the scenario states. */
+  /**
+   * Returns the settings with the defaults for apps with executables. `written` has only the settings that the scenario
+   * specifies.
+   */
   forServers?(settings: Settings, written: Partial<Settings>): Settings;
-  /** The workload of the same name that takes its place in a scenario with `old`. Its check then replaces those of this one. */
+  /**
+   * The workload of the same name that replaces this workload in a scenario with `old`. Its check then replaces this workload's
+   * checks.
+   */
   readonly forUpgrades?: Workload<Settings>;
-  /** Returns the workload of the same name that takes its place in the test of a service. That one has `roundTrip`. */
+  /**
+   * Returns the workload of the same name that replaces this workload in the test of a service. The returned workload has
+   * `roundTrip`.
+   */
   forRoundTrip?(kind: RoundTripKind): Workload<Settings>;
   readonly roundTrip?: RoundTrip;
-  /** Returns the workload of the same name that takes its place with these settings, if there is one. */
+  /** Returns the workload of the same name that replaces this workload with these settings, if there is one. */
   forSettings?(settings: Settings): Workload<Settings> | undefined;
-  /** The facts that its setting `effects` names. The system must declare each. */
+  /** The facts that the workload's setting `effects` names. The system must declare each of these facts. */
   readonly facts?: readonly string[];
-  /** Whether the work goes on after the responses. A dry run of an app then finds its steps, and the faults follow those. */
+  /**
+   * Whether the work continues after the responses. A dry run of an app then finds the steps of that work, and the faults follow
+   * those steps.
+   */
   readonly followsWork?: true;
   /** The readers of the settings that name files of data. Only included workloads can have such settings. */
   readonly documents?: Readonly<Record<string, DocumentReader>>;
@@ -102,23 +116,26 @@ export interface Workload<Settings = unknown> {
   secrets?(settings: Settings, documents: Readonly<Record<string, unknown>>): readonly Variables[];
   /** Whether the first role is a program that ends, instead of a server that clients use. */
   readonly runsToEnd?: true;
-  /** Whether its operations are programs on the nodes of an app. */
+  /** Whether the workload's operations are programs on the nodes of an app. */
   readonly runsCommands?: true;
-  /** Whether its operations are made at a server, and not sent to it. See `localRequests` of ClusterOptions. */
+  /**
+   * Whether the workload's operations are made at a server instead of being sent to the server. See `localRequests` of
+   * ClusterOptions.
+   */
   readonly isLocal?: true;
-  /** The time to settle in microseconds, unless the scenario states one. Default: that of the world. */
+  /** The time to settle in microseconds, unless the scenario sets it. Default: the world's time to settle. */
   readonly settleUs?: number;
-  /** Whether its driver makes the final edits that a plan states. See `finalEditsAfterUs` of Plan. */
+  /** Whether the workload's driver makes the final edits that a plan specifies. See `finalEditsAfterUs` of Plan. */
   readonly hasFinalEdits?: true;
   /** Whether the first seed has no faults, so that it tests the user's set-up alone. */
   readonly beginsWithoutFaults?: true;
-  /** Creates the hooks with which it drives one run itself. Only included workloads have it. */
+  /** Creates the hooks with which the workload drives one run itself. Only included workloads have this method. */
   driver?(settings: Settings, cluster: Cluster, context: DriverContext): Partial<RunDriver>;
-  /** Whether its anomalies need many overlapping operations more than they need faults. */
+  /** Whether the workload's anomalies need many overlapping operations more than they need faults. */
   readonly needsOverlap?: true;
   /**
-   * The operations of one run: their count as stated, sorted by time, ids o1, o2 ... `reruns` may be used once a value is generated.
-   * `servers`: those that take the requests.
+   * Generates the operations of one run: as many as the settings specify, sorted by time, with the ids o1, o2 ... `reruns` may be
+   * used once a value is generated. `servers` are the servers that take the requests.
    */
   draw(
     settings: Settings,
@@ -126,7 +143,7 @@ export interface Workload<Settings = unknown> {
     reruns?: Reruns,
     servers?: readonly NodeId[],
   ): fc.Arbitrary<readonly PlannedOperation[]>;
-  /** Moves operations so that they are under way when faults begin. `nextRandom` gives a whole number from 0 to `most`. */
+  /** Moves operations so that they are under way when faults begin. `nextRandom` gives a whole number from 0 to `max`. */
   aim?(
     operations: readonly PlannedOperation[],
     faultsAtUs: readonly number[],
@@ -135,8 +152,8 @@ export interface Workload<Settings = unknown> {
   /** For a workload that searches by itself: the operations of each failing plan that it has found. If there are any, seeds run them in turn. */
   findings?(reruns: Reruns): readonly (readonly PlannedOperation[])[];
   /**
-   * Makes that search, until `reruns.isOutOfTime()` at the latest, and returns what it tested. With `onlyDiscovers`, it ends once it knows
-   * which operations succeed, and plans that share its result overlap nothing.
+   * Runs the search of `findings`, until `reruns.isOutOfTime()` at the latest, and returns what it tested. With `onlyDiscovers`,
+   * the search ends once it knows which operations succeed, and plans that share its result overlap nothing.
    */
   search?(
     reruns: Reruns,
@@ -144,22 +161,31 @@ export interface Workload<Settings = unknown> {
   ): { readonly coverage: Coverage; readonly notes: readonly string[]; readonly observations: readonly Observation[] };
   /** Returns notes on the kinds of test that such a search leaves out with these settings, on this system. */
   searchGaps?(settings: Settings, deployment: Deployment): readonly string[];
-  /** Whether a failing plan needs no shrinking, as such a search has made it. */
+  /** Whether a failing plan needs no shrinking, because such a search has produced the plan. */
   isMinimal?(operations: readonly PlannedOperation[]): boolean;
   /** What each operation of an explicit plan must satisfy. */
   readonly operationSchema?: z.ZodType;
   /**
-   * Completes a planned operation when its client begins it, where it depends on earlier responses, as the revision of a watch does.
-   * `earlier`: the operations of all clients so far.
+   * Completes a planned operation when its client begins it, if the operation depends on earlier responses, as the revision of a
+   * watch does. `earlier` has the operations of all clients so far.
    */
   resolve?(op: Op, client: NodeId, earlier: readonly EarlierOperation[]): Op;
-  /** Whether its script uses the instruments of the stage. They slow a run down, so other workloads do without. */
+  /**
+   * Whether the workload's script uses the instruments of the stage. Instruments slow a run down, so other workloads run without
+   * them.
+   */
   readonly usesInstruments?: true;
   /** Whether those instruments also control the app's background jobs. */
   controlsJobs?(settings: Settings): boolean;
-  /** For shrinking a script: the ids of the operations whose responses this one uses, and whether later ones may see its effect. */
+  /**
+   * For shrinking a script: the ids of the operations whose responses this operation uses, and whether later operations may see
+   * its effect.
+   */
   dataFlow?(op: Op): { readonly uses: readonly string[]; readonly writes: boolean };
-  /** For operations that depend on earlier responses: it has clients perform them, and takes the place of `probes`. */
+  /**
+   * For operations that depend on earlier responses: returns a script that makes the clients perform the operations. It replaces
+   * `probes`.
+   */
   script?(settings: Settings, operations: readonly PlannedOperation[]): Script;
   /**
    * Fresh operations by which a client shows after the heal that everything works again: each must get a response. `round`
@@ -167,34 +193,41 @@ export interface Workload<Settings = unknown> {
    */
   probes(settings: Settings, client: NodeId, round: number): readonly Op[];
   /**
-   * Reads that come before the final requests, where those would overwrite the evidence of a lost write. `nth`: the client's number, from 0. The
-   * workload's setting `final-reads` can turn them off. Default: those of the final requests that only read.
+   * Reads that come before the final requests, if the final requests would overwrite the evidence of a lost write. `nth` is the
+   * client's index, from 0. The workload's setting `final-reads` can turn these reads off. Default: the final requests that only
+   * read.
    */
   finalReads?(settings: Settings, nth: number, run?: RunSoFar): readonly Op[];
   /** Whether one of the `finalReads` has to be retried although it got this response, such as a transaction that was aborted. */
   retriesFinalRead?(op: Op, result: unknown): boolean;
   /**
-   * The acknowledged writes of a history, and those of them that its latest reads show to be lost. Undefined if no read covers a write. Absent
-   * if a later write can hide a loss, as in a register.
-   * With `reads` "any", a write counts as lost as soon as one read that covers it lacks it.
+   * Returns the acknowledged writes of a history, and the writes that its latest reads show to be lost. Returns undefined if no
+   * read covers a write. The method is absent if a later write can hide a loss, as in a register. If `reads` is "any", a write
+   * counts as lost as soon as it is missing from one read that covers it.
    */
   findLostWrites?(history: readonly RecordedOperation[], reads?: "latest" | "any"): LostWrites | undefined;
   /**
    * Returns a write to a new key, for a workload whose `findLostWrites` counts only such markers. `number` counts from 1.
-   * The standard disruptions send them through built-in clients. An app's own client may know only the workload's keys.
+   * The standard disruptions send the markers through built-in clients. An app's own client may know only the workload's keys.
    */
   markerWrite?(number: number): Op;
-  /** The kinds under which an operation is counted, each with whether it has succeeded as such. Default: its `f`, and its outcome. */
+  /**
+   * The kinds under which an operation is counted, each with whether the operation has succeeded as that kind. Default: the
+   * operation's `f` and its outcome.
+   */
   kindsOf?(operation: RecordedOperation): readonly (readonly [kind: string, hasSucceeded: boolean])[];
   /** Whether an operation changes nothing, where neither a model nor its kind says so. */
   onlyReads?(op: Op): boolean;
   /** Judges histories of (op, result); absent when only monitors judge. */
   readonly model?: Model<unknown, Op, unknown>;
-  /** Further checkers of its runs, beside the linearizability that a model gives. */
+  /** Further checkers for the workload's runs, in addition to the linearizability check that a model provides. */
   readonly checkers?: readonly Checker[];
   /** Simpler operations to try when shrinking (a cas becomes a write), simplest first. */
   simpler(op: Op): readonly Op[];
-  /** For an operation with an `origin`: the same with smaller values. Shrinking goes on from the first one that still fails. */
+  /**
+   * For an operation with an `origin`: variants of the operation with smaller values. Shrinking continues from the first variant
+   * that still fails.
+   */
   shrinkValues?(planned: PlannedOperation): Iterable<PlannedOperation>;
   /** For history.jsonl; `result` is undefined on an invoke. `ok: false` writes a `fail` line (a compare-and-set that found another value). */
   history(op: Op, result: unknown): HistoryFields & { readonly ok: boolean };

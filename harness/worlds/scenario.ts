@@ -35,17 +35,17 @@ export type When =
 
 /** One item under `faults:`. */
 export interface FaultItem {
-  /** Its `name`, or the fault word with a number ("crash-2": the second crash item that has no name). */
+  /** The item's `name`, or the fault word with a number ("crash-2": the second crash item that has no name). */
   readonly id: string;
   readonly fault: string;
   /** The item without its name and times, as the fault's schema accepts it. */
   readonly item: unknown;
   readonly when: When;
-  /** Absent: it lasts until the heal, or is a single moment, depending on the fault. */
+  /** If absent, the fault either lasts until the heal or is instantaneous, depending on its type. */
   readonly for?: RangeUs;
-  /** It comes from `tolerated`: only some runs have it, and it may have no effect on this protocol. */
+  /** Set if the item comes from `tolerated`: only some runs have it, and it may have no effect on this protocol. */
   readonly isOptional?: true;
-  /** 1-based, in the file. */
+  /** The item's line in the file, from 1. */
   readonly line: number;
 }
 
@@ -71,7 +71,7 @@ export interface Limit {
   readonly quantile: "p50" | "p95" | "p99" | "max";
   /** In microseconds, or a number of messages or writes. */
   readonly most: number;
-  /** It applies only to these rows of a table. Each entry is the name of a row, or a service with all its rows. */
+  /** The limit applies only to these rows of a table. Each entry is the name of a row, or a service with all its rows. */
   readonly rows?: readonly string[];
 }
 
@@ -91,9 +91,9 @@ export type Expectation =
 export interface Claim {
   readonly says: string;
   readonly source: string;
-  /** The condition under which it holds, when it holds only in some of the cases. */
+  /** The condition under which the claim holds, when it holds only in some of the cases. */
   readonly "only-if"?: string | undefined;
-  /** Why, in one sentence. */
+  /** The reason, in one sentence. */
   readonly because: string;
 }
 
@@ -121,21 +121,21 @@ export type ScenarioName = Pick<Scenario, "name" | "case">;
 
 /** The key `old`: the version with which the servers start. */
 export interface OldVersion {
-  /** The name of its system in the catalogue. */
+  /** The name of the old version's system in the catalogue. */
   readonly protocol: string;
-  /** The same, but for a version from git the path of its file in the working tree. */
+  /** The same as `protocol`, except that for a version from git it is the path of the version's file in the working tree. */
   readonly file: string;
   readonly git?: { readonly commit: string; readonly build?: string };
-  /** All its options or environment variables. */
+  /** All options or environment variables of the old version. */
   readonly options: Options;
-  /** The arguments of a Maelstrom node, if they differ from those of the new version. */
+  /** The arguments of a Maelstrom node, if the new version has different arguments. */
   readonly args?: readonly string[];
   /** The nodes that seedquake provides, and the databases among them for which the new version has a migration. */
   readonly services: readonly NodeId[];
   readonly migrated: readonly NodeId[];
   /** The nodes that an upgrade does not restart, because their template is the same. */
   readonly unchanged?: readonly NodeId[];
-  /** The pods that their controller does not replace, even if it is not. */
+  /** The pods that their controller does not replace, even if their template has changed. */
   readonly kept?: readonly NodeId[];
   readonly jobs?: readonly UpgradeJob[];
   /** The pods of the Jobs that only the old version installs. */
@@ -146,28 +146,31 @@ export interface OldVersion {
 }
 
 export interface Scenario {
-  /** As the user wrote it, with forward slashes. */
+  /** The path as the user wrote it, with forward slashes. */
   readonly file: string;
-  /** The file's path from the scenarios folder (or as given), without .yaml: "mutants/raft-vote-not-persisted". */
+  /** The file's path relative to the scenarios folder (or as given), without .yaml: "mutants/raft-vote-not-persisted". */
   readonly name: string;
-  /** Which of the file's cases this is; absent in a file without any. */
+  /** Which of the file's cases this is; absent in a file without cases. */
   readonly case?: string;
-  /** The names that it had before: of the file, the case, or both. */
+  /** The scenario's former names: of the file, the case, or both. */
   readonly aliases?: readonly ScenarioName[];
   readonly description: string;
   /** Notes on how the file was read. Reports show them. */
   readonly notes?: readonly string[];
   /** What was observed when the file was read. Every run has these observations. */
   readonly observations?: readonly Observation[];
-  /** What its faults leave untested. Reports show these notes only if no run fails. */
+  /** What the scenario's faults leave untested. Reports show these notes only if no run fails. */
   readonly notesOnPass?: readonly string[];
   /** The claim that the cases of its file test. */
   readonly claim?: Claim;
   readonly protocol: string;
   readonly old?: OldVersion;
-  /** It runs on real processes, so its runs do not repeat exactly. */
+  /** Set if the scenario runs on real processes, so that its runs are not exactly repeatable. */
   readonly live?: true;
-  /** Set if it only stands for a test suite in the reports of `seedquake race`. It has no file and no seeds. */
+  /**
+   * Set if the scenario only stands for a test suite in the reports of `seedquake race`. Such a scenario has no file and no
+   * seeds.
+   */
   readonly testCommand?: string;
   /** The mutant's name, never its id. */
   readonly mutant?: string;
@@ -177,9 +180,11 @@ export interface Scenario {
   readonly options: Options;
   /** The command-line arguments of a program. */
   readonly args?: readonly string[];
-  /** Options that the file does not set and that may vary: the values that are generated for each, with its default. */
+  /**
+   * Options that the file does not set and that may vary: the values that are generated for each option, including its default.
+   */
   readonly openOptions?: Readonly<Record<string, readonly OptionValue[]>>;
-  /** More values of these options, for runs in which timers are about right. */
+  /** More values of these options, for runs in which timers are approximately correct. */
   readonly openWithSteadyTimers?: Readonly<Record<string, readonly OptionValue[]>>;
   /** The members, followed by the spares. */
   readonly servers: readonly { readonly id: NodeId; readonly role: string; readonly spare?: true }[];
@@ -189,9 +194,9 @@ export interface Scenario {
   readonly supports?: readonly string[];
   /** Set by `supports: [damaged-files]`. */
   readonly toleratesDamage?: true;
-  /** It is set if the scenario tests a service by its responses, instead of a store by its data. */
+  /** Set if the scenario tests a service by its responses, instead of a store by its data. */
   readonly services?: readonly Service[];
-  /** It is set if that test also looks for lost work. */
+  /** Set if the test of a service also looks for lost work. */
   readonly roundTrip?: RoundTripKind;
   /** Set by `supports: [failover]`. */
   readonly toleratesFailover?: true;
@@ -203,7 +208,7 @@ export interface Scenario {
   readonly toleratesReboot?: true;
   /** Set by `supports: [maintenance]`. */
   readonly toleratesMaintenance?: true;
-  /** For the roles whose size is generated: the fewest members. `servers` has the most. */
+  /** For the roles whose size is generated: the minimum number of members. `servers` lists the maximum. */
   readonly fewest?: Readonly<Record<string, number>>;
   /** Further clients, which only some runs have. `fewest` is then present too, even if it is empty. */
   readonly extraClients?: readonly NodeId[] | undefined;
@@ -220,14 +225,14 @@ export interface Scenario {
   readonly streamTimeoutUs?: number;
   /** Set by `network: { reliable: true }`: the nodes of a program use streams, which do not time out unless `streamTimeoutUs` says so. */
   readonly hasReliableLinks?: true;
-  /** The disk model of all machines. Absent: each has its default. */
+  /** The disk model of all machines. If absent, each machine uses its default model. */
   readonly disk?: DiskModelName;
   /**
    * warm: what the servers wrote before they were ready is durable. Absent: the seed decides, for Linux servers.
    * forming: the run ends when the app is ready, and judges only whether its servers crash or cannot start.
    */
   readonly start?: "first" | "warm" | "forming";
-  /** The key `date`, and what machines add to their clocks so that a run begins then. */
+  /** The key `date`, and the offset that machines add to their clocks so that a run begins at that date. */
   readonly date?: { readonly written: string; readonly epochMs: number };
   /** The keys `observe` and `alerts`, with the rules of their files. */
   readonly observe?: Monitoring;
@@ -236,7 +241,7 @@ export interface Scenario {
   readonly longestOutageUs?: number;
   /** Within this time after the heal, new operations of every client must get a response. */
   readonly settleUs: number;
-  /** Set for Linux servers if the scenario does not state `settle`, which is then no hard deadline. */
+  /** Set for Linux servers if the scenario does not specify `settle`. The time to settle is then not a hard deadline. */
   readonly hasDefaultSettle?: true;
   /** "linearizable", "invariants" (all of them), invariants by name. The built-in checks are always judged. */
   readonly check: readonly string[];
@@ -249,10 +254,10 @@ export interface Scenario {
   /** The observations that do not prevent a pass. */
   readonly allow?: readonly Allowance[];
   readonly expect: Expectation;
-  /** The least share of planned operations that must get a response (ok or fail) over the campaign, in ppm. */
+  /** The minimum share of planned operations that must get a response (ok or fail) over the campaign, in ppm. */
   readonly require: {
     readonly answeredPpm: number;
-    /** With the workload `api`: the least share of write operations that must be exercised, in ppm; default half. */
+    /** With the workload `api`: the minimum share of write operations that must be exercised, in ppm; default half. */
     readonly exercisedPpm?: number;
   };
   /** Goals of the protocol that the campaign must have reached. */
@@ -265,7 +270,7 @@ export interface Scenario {
   readonly strategy?: StrategyName;
   /** For a regression: the first seed of its runs, whatever the command line says. */
   readonly from?: number;
-  /** It comes from a suite file: a bug that was found once. */
+  /** Set if the scenario comes from a suite file, and reproduces a bug that was found earlier. */
   readonly regression?: true;
   /** For a regression: what is known of the failure that it repeats. */
   readonly recorded?: RecordedFailure;
@@ -277,7 +282,10 @@ export interface Scenario {
   readonly explicit?: { readonly seed: number; readonly plan: Plan };
   /** For an explicit scenario: the edition that saved it. Absent if it was written by hand. See `lastUnstatedEdition` for old files. */
   readonly edition?: number;
-  /** For a counterexample: the check that its run violated when it was saved. Absent in a plan that is not known to have failed. */
+  /**
+   * For a counterexample: the check that the run violated when the counterexample was saved. Absent in a plan that is not known
+   * to have failed.
+   */
   readonly violated?: string;
   /** For a counterexample: the scenario that found it, with a path relative to the working directory. */
   readonly foundIn?: { readonly file: string; readonly case?: string | undefined };
@@ -290,7 +298,7 @@ export interface Scenario {
 /** The fields are those of `FailureRecord`. Only `check` may be known if the regression runs from its own copy. */
 export interface RecordedFailure {
   readonly check?: string | undefined;
-  /** For a regression of a suite: its `check`, or else the one that its note names, such as `contract`. */
+  /** For a regression of a suite: its `check`, or else the check that its note names, such as `contract`. */
   readonly violated?: string;
   readonly scenario?: string;
   readonly file?: string;
@@ -298,20 +306,23 @@ export interface RecordedFailure {
   readonly options?: Options | undefined;
   readonly extraSettleUs?: number | undefined;
   readonly longestUs?: Readonly<Record<string, number>> | undefined;
-  /** It comes from the summary of the last run, and no suite lists it. */
+  /** Set if the failure comes from the summary of the last run, and no suite lists it. */
   readonly isLastFailed?: true;
-  /** The settings of the search that reproduces it. See run/failure/reproduce.ts. */
+  /** The settings of the search that reproduces the failure. See run/failure/reproduce.ts. */
   readonly search?: SavedRunSearch;
-  /** Set on the run that this search has found in place of the saved one. `isSeed`: it is a seed of the origin, and not a variation. */
+  /**
+   * Set on the run that this search has found in place of the saved run. `isSeed` means that the run is a seed of the origin, and
+   * not a variation.
+   */
   readonly replaced?: { readonly isSeed: boolean; readonly isFromOtherEdition: boolean };
 }
 
 export interface SavedRunSearch {
   /** The scenario that found the failure, as it is now. */
   readonly origin?: Scenario | undefined;
-  /** By the name of a fault: how long a variation may make it, in µs. Without this field, no fault gets longer. */
+  /** By the name of a fault: how long a variation may make the fault, in µs. Without this field, no fault gets longer. */
   readonly longestUs?: Readonly<Record<string, number>> | undefined;
-  /** So many variations are left out at the start, because a campaign runs them. */
+  /** The number of variations that are skipped at the start, because a campaign runs them. */
   readonly skippedVariations?: number;
   /** For a regression: the file that lists it. */
   readonly suite?: string;
@@ -342,36 +353,54 @@ export function isCase({ case: own, aliases = [] }: Pick<Scenario, "case" | "ali
 export interface RunChoices {
   /** The order of the steps at the end of the run. See settle.ts. */
   readonly ending: "quiet-first" | "requests-first";
-  /** For Docker containers. Each health check starts a process, so most runs have them only until they first succeed. */
+  /**
+   * For Docker containers. Each health check starts a process, so most runs have health checks only until the checks first
+   * succeed.
+   */
   readonly healthChecks?: "at-start" | "throughout";
-  /** For Linux servers: how long those that were restarted are watched at the end (servers/long-watch.ts). For jobs with `effects`: whether late repeats are waited for. */
+  /**
+   * For Linux servers: how long the servers that were restarted are watched at the end (servers/long-watch.ts). For jobs with
+   * `effects`: whether late repeats are waited for.
+   */
   readonly watch?: "short" | "long";
 }
 
-/** The plan of one run. Plain JSON. Each part has an id and an absolute time, so that removing one part does not move the others. */
+/**
+ * The plan of one run. Plain JSON. Each part has an id and an absolute time, so that removing one part does not move the other
+ * parts.
+ */
 export interface Plan extends Partial<RunChoices> {
-  /** The profile that has planned it. Counterexamples do not keep it. */
+  /** The profile that made the plan. Counterexamples do not keep this field. */
   readonly profile?: ProfileName;
-  /** Which of its faults are aimed at the steps of jobs. It changes no run, and counterexamples do not keep it. */
+  /**
+   * Which of the plan's faults are aimed at the steps of jobs. This field does not affect the run, and counterexamples do not
+   * keep it.
+   */
   readonly steps?: PlannedSteps;
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly PlannedFault[];
-  /** Instead of the scenario's. */
+  /** Overrides the scenario's options. */
   readonly options?: Options;
   /** Takes the place of the run's seed until the system is ready. */
   readonly bootSeed?: number | undefined;
   /** When these servers start, by their names. Default: see `startOffsetsOf`. */
   readonly startOffsetsUs?: Readonly<Record<NodeId, number>> | undefined;
-  /** Instead of the scenario's. */
+  /** Overrides the scenario's `streamTimeoutUs`. */
   readonly streamTimeoutUs?: number | undefined;
   /**
    * Set if the search has added a long outage, which extends `settle`. `timerUs` is the longest
    * timer of the servers. A counterexample has the extended `settle` instead.
    */
   readonly longOutage?: { readonly timerUs: number } | undefined;
-  /** Set if the search has added a fault while nothing is written, to which no operation may be moved. Counterexamples do not keep it. */
+  /**
+   * Set if the search has added a fault at a time when nothing is written. No operation may be moved to that fault.
+   * Counterexamples do not keep this field.
+   */
   readonly hasQuietPhase?: true | undefined;
-  /** For `edits`: each replica makes one more edit this long after they have agreed, in µs. Absent: none does. */
+  /**
+   * For `edits`: each replica makes one more edit this long after the replicas have converged, in µs. If absent, there are no
+   * final edits.
+   */
   readonly finalEditsAfterUs?: number | undefined;
   /** A container that keeps failing with one error is not started again until the deadline of its recovery. */
   readonly skipsStarts?: true | undefined;
@@ -394,23 +423,23 @@ export interface PlannedSteps {
 /** What a run that reacts to its cluster may do. Times are in µs. */
 export interface ReactivePlan {
   readonly seed: number;
-  /** How many outages of an ordinary length it has. */
+  /** The number of outages of ordinary length in the run. */
   readonly moveCount: number;
   /** How many writes come before the first outage, so that logs have been compacted. */
   readonly firstWrites: number;
-  /** Whether the first outage cuts the leader off from the other servers, while it gets writes. */
+  /** Whether the first outage cuts the leader off from the other servers, while the leader gets writes. */
   readonly beginsWithSplit: boolean;
-  /** The leader of the dry run, and whether some writes did without it. */
+  /** The leader of the dry run, and whether some writes succeeded without that leader. */
   readonly leader?: NodeId | undefined;
   readonly hasShards: boolean;
   /** The name of a move that makes up most of the run. */
   readonly repeatedMove?: string | undefined;
-  /** The servers that get outages, with the spares, and those that only pass requests on. */
+  /** The servers that get outages, including the spares, and the servers that only forward requests. */
   readonly servers: readonly NodeId[];
   readonly proxies: readonly NodeId[];
-  /** Those that write files, which are preferred for restarts. */
+  /** The servers that write files. They are preferred for restarts. */
   readonly writers: readonly NodeId[];
-  /** Servers of one kind, of which a minority may be out at once. */
+  /** Servers of one kind, of which a minority may be down at the same time. */
   readonly groups: readonly (readonly NodeId[])[];
   readonly spares: readonly NodeId[];
   /** A removal leaves at least this many members. */
@@ -428,13 +457,13 @@ export interface ReactivePlan {
   readonly startUs: number;
   readonly minStallUs: number;
   readonly longestOutageUs?: number | undefined;
-  /** The work of a restart, as a multiple of that of an outage. At least 1. */
+  /** The work of a restart, as a multiple of the work of an outage. At least 1. */
   readonly restartCost: number;
-  /** If the run ends with a server gone: the candidates. */
+  /** If the run ends with a server lost: the servers that may be lost. */
   readonly losses?: readonly NodeId[] | undefined;
   /** If the servers report their roles: the primaries and replicas of the test's data. */
   readonly stores?: readonly NodeId[] | undefined;
-  /** With this, the run has the standard disruptions in the place of moves. */
+  /** If set, the run has the standard disruptions instead of moves. */
   readonly disruptions?: DisruptionPlan | undefined;
 }
 
@@ -443,24 +472,24 @@ export interface DisruptionPlan {
   /** The disruptions of each run, and which of those runs this is, from 0. */
   readonly runs: readonly (readonly RowName[])[];
   readonly index: number;
-  /** See `Scenario`. The rows then disrupt these by name. */
+  /** See `Scenario`. The rows then disrupt these services by name. */
   readonly services?: readonly Service[];
   /** These servers belong to the other services, which get no rows. */
   readonly spared?: readonly NodeId[];
-  /** These are all services, including those without rows. Their traffic is watched. */
+  /** All services, including the services without rows. Their traffic is watched. */
   readonly allServices?: readonly Service[];
-  /** Set if this run makes up for skipped disruptions. It leaves out those before this one. */
+  /** Set if this run makes up for skipped disruptions. The run omits the disruptions that come before this row. */
   readonly first?: RowName;
-  /** Whether the scenario claims that the others take over from a server that is out. */
+  /** Whether the scenario claims that the other servers take over from a server that is unavailable. */
   readonly claimsFailover?: boolean;
-  /** The stores that clients cannot turn to, because `connect` does not name them. */
+  /** The stores that clients cannot switch to, because `connect` does not name them. */
   readonly unnamed?: readonly NodeId[];
   /** How the leader is known. "none": the servers say that there is none. */
   readonly leaders: "asked" | "inferred" | "none";
   readonly serverCount: number;
   /** The servers to which clients send. */
   readonly entries: readonly NodeId[];
-  /** The dry run has measured this, if there are several services. */
+  /** The traffic that the dry run has measured, if there are several services. */
   readonly traffic?: ServiceTraffic | undefined;
   /** See `Findings`. */
   readonly sparedServices?: readonly string[];
@@ -472,17 +501,17 @@ export interface DisruptionPlan {
   readonly indispensable: Readonly<Record<NodeId, string>>;
   /** How long a client waits for a response. */
   readonly timeoutUs: number;
-  /** It counts from the end of the start. */
+  /** Measured from the end of the start. */
   readonly beginsAtUs: number;
   /** How long the leader stays out if no other server takes over, and how long the cluster may take to recover. */
   readonly takeoverUs: number;
   readonly recoveryUs: number;
-  /** It is true if the takeover has been timed, and no server took over. */
+  /** True if the takeover has been timed, and no server took over. */
   readonly needsLeader?: boolean;
-  /** Clients write slowly for this long after a recovery, and after the last one of the run. */
+  /** Clients write slowly for this long after a recovery, and after the last recovery of the run. */
   readonly restUs: number;
   readonly lastRestUs: number;
-  /** Set if this run times the takeover. It then adapts those two to the result. */
+  /** Set if this run times the takeover. The run then adapts `takeoverUs` and `recoveryUs` to the result. */
   readonly timing?: {
     readonly shortest: Pick<DisruptionPlan, "takeoverUs" | "recoveryUs">;
     /** The servers that may still reach a leader that is cut off. */
@@ -490,7 +519,7 @@ export interface DisruptionPlan {
   };
 }
 
-/** How long it took until another server was the primary and took writes, rounded up, in µs. Absent if none did. */
+/** How long it took until another server was the primary and took writes, rounded up, in µs. Absent if no server took over. */
 export interface Takeover {
   readonly afterUs?: number;
 }
@@ -499,27 +528,27 @@ export interface Takeover {
 interface DisruptionPeriod {
   readonly fromUs: number;
   readonly toUs: number;
-  /** The interruption that the row shows began at this time. It is absent if there was none. */
+  /** When the interruption that the row shows began. Absent if there was no interruption. */
   readonly interruptedUs?: number | undefined;
-  /** It is false if the period has ended because the wait for a recovery was over. */
+  /** False if the period ended because the wait for a recovery timed out. */
   readonly hasRecovered?: boolean;
 }
 
 /** What a directed run learns as it goes. */
 export interface Findings {
-  /** All rows of the table, with those of the other runs as not tested. */
+  /** All rows of the table. The rows of the other runs are marked as not tested. */
   disruptions?: readonly Disruption[];
-  /** Each disruption that was played has its period here. */
+  /** The period of each disruption that was played. */
   periods?: Readonly<Record<string, DisruptionPeriod>>;
-  /** For a service, so many successes in a row end an interruption. */
+  /** For a service: the number of consecutive successes that ends an interruption. */
   successStreak?: number;
-  /** With `supports: [failover]`: the servers that may not stay down, each with the reason, which continues "because". */
+  /** With `supports: [failover]`: the servers that may not stay down, each with the reason, worded to follow "because". */
   indispensable?: Readonly<Record<NodeId, string>>;
-  /** Set if a server that led, or one of a store without a leader, has stayed down. */
+  /** Set if a leader, or a server of a store without a leader, has stayed down. */
   hasLostLeader?: true;
   /** These services have no rows, because faults spare them. Jobs are not among them. */
   sparedServices?: readonly string[] | undefined;
-  /** A run without faults has yet to confirm these. */
+  /** A run without faults has yet to confirm these silences. */
   silences?: readonly Silence[];
   /** Only in a run with `timing`. */
   takeover?: Takeover;

@@ -1,4 +1,4 @@
-/** The loop over the seeds of one batch: it plans each seed, runs and judges it, and checks that runs repeat. */
+/** The loop over the seeds of one batch: it plans each seed, runs and judges it, and checks that runs are repeatable. */
 
 import { checkRepetition, excusePackages, runAgain, suspectedPackages, withLeakedState } from "../../run/failure/forensics.ts";
 import type { FirstRuns } from "../../run/failure/leaked-state.ts";
@@ -51,7 +51,7 @@ export class SeedLoop {
       if (this.endsBatch(run)) break;
     }
     outside.begins?.(0);
-    // State that leaks from one run into the next shows if the first seed runs again after the others.
+    // State that leaks from one run into the next becomes visible if the first seed runs again after the other seeds.
     if (this.repeatsFirst(runs)) runs[0] = this.checkedByRepeating(runs[0]!);
   }
 
@@ -75,22 +75,25 @@ export class SeedLoop {
     const run = steps.review(prepared, this.checkedForLeaks(made));
     const tookMs = nowMs() - startMs;
     if (seed === task.firstSeed) this.firstRunMs = tookMs;
-    // A run that does not repeat has kept its trace.
+    // A run that is not repeatable has kept its trace.
     if (run.verdict !== "invalid" || !prepared.world.repeats) return run;
     const slow = tookMs >= minSlowMs && { slow: { tookMs, plan: run.playedPlan ?? plan } };
     return { ...run, ...(corrections && { corrections }), ...slow };
   }
 
-  /** Blames state that earlier runs have left behind, if there is any. The check takes a run, so passing seeds go without it. */
+  /**
+   * Attributes the result to state that earlier runs have left behind, if there is any. The check costs a run, so it is skipped
+   * for passing seeds.
+   */
   private checkedForLeaks(run: Run): Run {
     if (run.verdict !== "invalid" && this.task.scenario.explicit === undefined) return run;
     this.hasLeaked ??= this.firstRuns.hasLeaked(this.prepared);
     if (this.hasLeaked) return excusePackages(this.prepared, withLeakedState(run));
-    // The first run need not have used the package.
+    // The first run may not have used the package.
     return suspectedPackages(this.prepared).length > 0 ? this.checkedByRepeating(run) : run;
   }
 
-  /** Returns the run, or a violation of determinism if its seed gives another run the second time. */
+  /** Returns the run, or a determinism violation if its seed gives a different run the second time. */
   private checkedByRepeating(run: Run): Run {
     const { prepared } = this;
     if (!prepared.world.repeats || run.resembles !== undefined) return run;

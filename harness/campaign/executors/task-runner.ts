@@ -1,4 +1,4 @@
-/** Does one task, synchronously, in the calling thread. A batch of seeds goes on to seed-loop.ts. */
+/** Runs one task synchronously in the calling thread. A batch of seeds is passed on to seed-loop.ts. */
 
 import { collectNotices } from "../../observations/notices.ts";
 import { type Observation, observationKey } from "../../observations/observation.ts";
@@ -35,7 +35,7 @@ import {
   type WhyTask,
 } from "./tasks.ts";
 
-/** Keeps what was prepared last: batches of one scenario follow each other. */
+/** Caches the scenario that was prepared last, because the batches of one scenario follow each other. */
 export class TaskRunner {
   private readonly catalogue: Catalogue;
   readonly firstRuns = new FirstRuns();
@@ -43,14 +43,17 @@ export class TaskRunner {
   private kept: Prepared | undefined;
   /** The planning runs and dry runs of the last scenario that generates its plans. */
   private planning: { readonly key: string; readonly dryRuns: DryRuns } | undefined;
-  /** The notices of a dry run that had no run to report them. The next run of the same scenario does. */
+  /** The notices of a dry run that had no run to report them. The next run of the same scenario reports them. */
   private heldNotices: Observation[] = [];
 
   constructor(catalogue: Catalogue) {
     this.catalogue = catalogue;
   }
 
-  /** An interrupt ends a batch after its current run, and cuts shrinking short, which keeps the best so far. Results and errors have no secrets. */
+  /**
+   * An interrupt ends a batch after its current run. It also cuts shrinking short, which then returns its best result so far.
+   * Secrets are masked in results and errors.
+   */
   do<T extends Task>(task: T, outside: TaskObserver = {}): ResultOf<T> {
     // This fixes the locale for the user's workloads and checks too. Outside a worker, it also saves each run from setting the guards.
     const release = setGuards();
@@ -109,7 +112,7 @@ export class TaskRunner {
     return this.withNotices(runs, outside);
   }
 
-  /** Does a task that only the scenario's kind of system has. */
+  /** Runs a task that is specific to the scenario's kind of system. */
   private taskOfKind(task: Parameters<CampaignKind["doTask"]>[0], outside: TaskObserver): ResultOf<Task> {
     const prepared = this.prepared(task.scenario);
     const withPlans: TaskContext["withPlans"] = (own, seed, work) => this.withPlans(own, seed, outside, work);
@@ -139,19 +142,19 @@ export class TaskRunner {
       [isPlanning, isFirstPlan] = [false, false];
       return planned;
     };
-    // A seed whose cluster has another size needs a search of its own.
+    // A seed whose cluster has a different size needs a separate search.
     const interrupted = (): boolean =>
       outside.interrupted?.() === true || (isPlanning && task.shared !== undefined && isPast(task.untilMs, outside));
     const result = announcing({ ...outside, interrupted }, () =>
       abandonable(outside.abandoned, () => work({ ...prepared, plan })),
     );
-    // A strategy that was stopped between its planning runs may have learnt only half of what they show.
+    // A strategy that was stopped between its planning runs may have incomplete results.
     if (isPlanning || (isStartOverdue() && prepared.failedStart?.(firstSeed)))
       [this.kept, this.planning] = [undefined, undefined];
     return result;
   }
 
-  /** Adds the notices that no run has, such as those of planning, to the first run. */
+  /** Adds to the first run the notices that no run contains, such as the notices from planning. */
   private withNotices(runs: Run[], outside: TaskObserver): Run[] {
     const [first, ...others] = runs;
     const notices = [...this.heldNotices.splice(0), ...(outside.notices?.values() ?? [])];
@@ -172,7 +175,7 @@ export class TaskRunner {
   private why({ scenario, futures, run }: WhyTask, { nowMs }: TaskObserver): FailureAnalysis {
     const prepared = this.prepared(scenario);
     const { shrinkMs } = prepared.world.policy;
-    // Where time ends the shrinking, it also ends the analysis, unless the user has asked for a number of futures.
+    // If shrinking has a time limit, so does the analysis, unless the user has specified a number of futures.
     const untilMs = shrinkMs === undefined || futures !== undefined ? undefined : nowMs && nowMs() + shrinkMs / 4;
     const isOverdue = untilMs === undefined ? undefined : (): boolean => nowMs!() >= untilMs;
     return analyse(prepared, this.catalogue, run ?? runTraced(prepared, scenario.explicit!.seed), futures, isOverdue);
@@ -195,8 +198,8 @@ export class TaskRunner {
   }
 
   /**
-   * A baseline's gate runs a scenario with several lists of known findings, and a study runs it with several planted bugs. Planning runs
-   * have neither, so those variants share them.
+   * A baseline's gate runs a scenario with several lists of known findings, and a study runs it with several planted bugs.
+   * Planning runs have neither, so those variants share the same planning runs.
    */
   private dryRunsFor({ knownFindings, mutant, mutation, expect: _expect, ...plain }: Scenario): DryRuns {
     if (plain.explicit !== undefined) return {};
@@ -213,7 +216,7 @@ function uncountedObservations(notices: readonly Observation[], runs: readonly R
   return notices.filter((one) => !counted.has(observationKey(one))).map((one) => ({ ...one, times: 0 }));
 }
 
-/** Does work that may include a search, and passes on its findings at once. Undefined after an interrupt. */
+/** Does work that may include a search, and reports the search's findings immediately. Returns undefined after an interrupt. */
 function announcing<Result>({ suspects, interrupted }: TaskObserver, work: () => Result): Result | undefined {
   return watchingRuns({ suspects: (violation, plan) => suspects?.({ violation, plan }) }, () => stoppable(interrupted, work));
 }

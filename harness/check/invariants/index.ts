@@ -8,7 +8,7 @@ import { describeSighting, type Sighting, textOf } from "./sightings.ts";
 
 export type { BreachCode, InvariantShape, Sighting };
 
-/** What an invariant may say in its own words. `Data` is the data of the fact. */
+/** The texts that an invariant may override. `Data` is the data of the fact. */
 export interface InvariantWording<Data> extends Partial<Pick<Invariant, "name" | "states" | "lemma">> {
   /** The sentence, code and data of a violation, from the two events that contradict each other. */
   tell?(earlier: Sighting<Data>, later: Sighting<Data>, code: BreachCode): Parameters<ReportViolation>;
@@ -38,7 +38,7 @@ export function invariant<Data = Readonly<Record<string, unknown>>>(
   };
 }
 
-/** With these, a report finds both facts in the trace. */
+/** With these fields, a report finds both facts in the trace. */
 function dataOf(earlier: Sighting, later: Sighting): Record<string, string | number | undefined> {
   const ofLater = { node: later.node, fact: later.fact, factAtMs: later.atMs };
   return { ...ofLater, other: earlier.node, otherFact: earlier.fact, otherFactAtMs: earlier.atMs };

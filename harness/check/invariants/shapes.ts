@@ -4,11 +4,11 @@
 type Per = string | readonly string[];
 
 interface Named {
-  /** Its name in reports and under `expect`; default: its words, such as "at-most-one leader per term". */
+  /** The invariant's name in reports and under `expect`. Default: its keys and values, such as "at-most-one leader per term". */
   readonly name?: string;
 }
 
-/** At most one node states this fact. With `once`, that node does not repeat it either. */
+/** At most one node records this fact. With `once`, that node does not repeat it either. */
 export interface AtMostOne extends Named {
   readonly "at-most-one": string;
   readonly per?: Per;
@@ -21,7 +21,7 @@ export interface Agree extends Named {
   readonly per?: Per;
 }
 
-/** A number never falls: at each node (the default), at each node until it restarts, or over all nodes. */
+/** A number never decreases: at each node (the default), at each node until it restarts, or over all nodes. */
 export interface OnlyGrows extends Named {
   readonly "only-grows": string;
   readonly per?: Per;
@@ -41,12 +41,15 @@ export interface SurvivesRestart extends Named {
   readonly once?: string;
 }
 
-/** No node states this fact. */
+/** No node records this fact. */
 interface Never extends Named {
   readonly never: string;
 }
 
-/** One fact is followed by another before the run ends. With `once`, the second is stated exactly once. With `by`, every server records it. */
+/**
+ * One fact is followed by another before the run ends. With `once`, the second fact is recorded exactly once. With `by`, every
+ * server records the second fact.
+ */
 export interface Eventually extends Named {
   readonly after: string;
   readonly eventually: string;
@@ -55,7 +58,10 @@ export interface Eventually extends Named {
   readonly once?: boolean;
 }
 
-/** One fact is stated only after another. With `by`, more than half of the servers of a role must have stated the other. */
+/**
+ * The fact `before` is recorded only after the fact `always`. With `by`, more than half of the servers of a role must have
+ * recorded `always`.
+ */
 export interface Before extends Named {
   readonly before: string;
   readonly always: string;
@@ -63,7 +69,10 @@ export interface Before extends Named {
   readonly by?: "majority";
 }
 
-/** Once the faults have ended, all members come to have the same value: a field of `inspect()`, or the last "fact.field" of each. */
+/**
+ * Once the faults have ended, all members eventually have the same value: a field of `inspect()`, or the last "fact.field" of
+ * each member.
+ */
 export interface EqualAtEnd extends Named {
   readonly "equal-at-end": string;
 }
@@ -76,9 +85,9 @@ export interface OneAtATime extends Named {
   readonly "one-at-a-time": string;
   readonly is?: string | number | boolean;
   readonly at?: "end";
-  /** `profile` is that of a browser's tab. */
+  /** `profile` stands for the profile of a browser's tab. */
   readonly per?: Per;
-  /** Some node, or some tab of each profile, must also come to have the value once the faults have ended. */
+  /** Some node, or some tab of each profile, must also eventually have the value once the faults have ended. */
   readonly "at-least-one"?: "end";
 }
 
@@ -99,7 +108,7 @@ export function perOf(shape: InvariantShape): readonly string[] {
   return "per" in shape ? [shape.per ?? []].flat() : [];
 }
 
-/** Splits "applied.command". Without a dot there is no fact: it is a field of the state. */
+/** Splits "applied.command". Without a dot there is no fact: the value is a field of the state. */
 export function splitValue(value: string): { readonly fact: string | undefined; readonly field: string } {
   const dot = value.lastIndexOf(".");
   return { fact: dot < 0 ? undefined : value.slice(0, dot), field: value.slice(dot + 1) };

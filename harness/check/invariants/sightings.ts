@@ -4,18 +4,18 @@ import type { FactSource, Monitor, NodeId } from "../../protocol.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A fact that a node stated, or a value that it had after a handler. */
+/** A fact that a node recorded, or a value that the node had after a handler. */
 export interface Sighting<Data = Fields> extends FactSource {
   /** Undefined for the state of a node. */
   readonly fact: string | undefined;
-  /** The fact's data; of a state, the fields that the invariant names. */
+  /** The fact's data, or for a state, the fields that the invariant names. */
   readonly data: Data;
   /** The value that the invariant is about, and the values under `per`, as texts that are equal when the values are. */
   readonly value: string;
   readonly key: string;
 }
 
-/** Keys are sorted, as their order means nothing. Lists, maps and sets count by their contents. */
+/** Keys are sorted, as their order means nothing. Lists, maps and sets are compared by their contents. */
 export function textOf(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value !== "object" || value === null) return String(value);
@@ -32,7 +32,7 @@ export function entriesOf(value: object): [string, unknown][] {
   return [...value].map(([key, inner]) => [typeof key === "string" ? key : textOf(key), inner]);
 }
 
-/** The most characters of a value that a message shows. */
+/** The maximum number of characters of a value that a message shows. */
 export const longest = 160;
 
 /** `n1 recorded "leader" { term: 2 } at 310 ms`, or `n1 had { term: 2 } at 310 ms`. */
@@ -70,7 +70,7 @@ export class Reader {
     this.last.delete(node);
   }
 
-  /** What it needed but never saw. */
+  /** What the reader needed but never saw. */
   missing(): readonly string[] {
     const { fact, field, lacked } = this;
     if (this.hasSeen) return [];

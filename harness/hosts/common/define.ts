@@ -1,5 +1,5 @@
 /**
- * An app under test: programs of one's own as they are, and how clients use them.
+ * An app under test: your unchanged programs, and how clients use them.
  *
  *     // scenarios/counter.app.ts
  *     import { defineApp } from "seedquake/app";
@@ -55,7 +55,10 @@ export class NotDone extends Error {
   override readonly name = "NotDone";
 }
 
-/** Provides the types, and checks nothing. It returns its argument, with empty `roles` if only `compose` or `kubernetes` is given. */
+/**
+ * Provides the types of an app, and does not validate it. Returns its argument, with empty `roles` if only `compose` or
+ * `kubernetes` is given.
+ */
 export function defineApp<Op = Operation, Session = unknown, Connection = unknown>(
   app: AppOptions<Op, Session, Connection>,
 ): App<Op, Session, Connection> {
@@ -63,10 +66,11 @@ export function defineApp<Op = Operation, Session = unknown, Connection = unknow
 }
 
 /**
- * Wraps an `operate`, which then gets strings such as "17-x8Kq0b" where the workload has the number 17, and must return them where it reads
- * a value. They consist of ASCII letters, digits and one hyphen, and the seed chooses the length of each. A value that comes back changed
- * is the violation `intact-values`. With a workload whose values are not just stored, such as a counter, runs have no verdict.
- * @throws TypeError if `operate` is no function, or an option is unknown or out of range
+ * Wraps an `operate` function so that it gets strings such as "17-x8Kq0b" where the workload has the number 17. The function must
+ * also return such strings where it reads a value. The strings consist of ASCII letters, digits and one hyphen, and the seed
+ * chooses the length of each string. A value that comes back changed is the violation `intact-values`. If the workload does more
+ * with its values than store them, as a counter does, runs have no verdict.
+ * @throws TypeError if `operate` is not a function, or an option is unknown or out of range
  */
 export function largeValues<Op = Operation, Context extends Pick<Asked, "run"> = Asked>(
   operate: (op: Op, asked: Context) => unknown,
@@ -118,10 +122,11 @@ function dialectOf(connection: SqlConnection): SqlDialect {
 }
 
 /**
- * Returns the `ready` and `operate` of an app that runs the workload `list-append` on PostgreSQL, MySQL or MariaDB. `ready` creates the
- * tables lists0 to lists2. `connect` opens a connection, and is called again after one has failed or timed out.
- * A serialization failure or a deadlock aborts a transaction. Any other error is `NotDone` before the commit, and an unknown outcome during it.
- * @throws TypeError if `isolation` is no isolation level
+ * Returns the `ready` and `operate` of an app that runs the workload `list-append` on PostgreSQL, MySQL or MariaDB. `ready`
+ * creates the tables lists0 to lists2. `connect` opens a connection, and is called again after a connection has failed or timed
+ * out. A serialization failure or a deadlock aborts a transaction. Any other error is `NotDone` before the commit, and an unknown
+ * outcome during it.
+ * @throws TypeError if `isolation` is not an isolation level
  */
 export function sqlListAppend(
   connect: (asked: Omit<Asked, "session">) => Promise<SqlConnection>,
@@ -131,7 +136,7 @@ export function sqlListAppend(
     throw new TypeError(
       `expected one of ${isolationLevels.join(", ")} as the isolation level, found ${JSON.stringify(isolation)}`,
     );
-  /** Each is outside of any transaction. */
+  /** None of these connections is inside a transaction. */
   const idle = new Set<SqlConnection>();
 
   async function open(asked: Omit<Asked, "session">): Promise<SqlConnection> {

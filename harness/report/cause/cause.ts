@@ -1,4 +1,7 @@
-/** Why a run went wrong: a headline, the few events that led there with what they changed, and what the correct code does. */
+/**
+ * Explains why a run failed: a headline, the few events that led to the failure with what they changed, and what the correct code
+ * does.
+ */
 
 import type { TracedRun } from "../../run/run.ts";
 import { definedFields } from "../../text/fields.ts";
@@ -21,9 +24,9 @@ import { trailSentence } from "./trail/words.ts";
 import { withVersionSteps } from "./versions.ts";
 
 /**
- * Explains the violation of a run, or returns undefined if it has none. `words` describes operations and messages. For a mutant,
- * `correct` is the run of the same plan and seed with the correct code. `isMinimal` says that shrinking has shown every fault of
- * the run to be needed, and `isShrunk` that it has at least begun.
+ * Explains the violation of a run, or returns undefined if the run has no violation. `words` describes operations and messages.
+ * For a mutant, `correct` is the run of the same plan and seed with the correct code. `isMinimal` means that shrinking has shown
+ * every fault of the run to be necessary, and `isShrunk` means that shrinking has at least begun.
  */
 export function causeOf(
   run: TracedRun,
@@ -52,7 +55,7 @@ function generalCause(
   const account = narrator.account({ summary, stall, isMinimal, isShrunk });
   const sections = [...(account.sections ?? []), ...(stall?.sections ?? [])];
   const trail = trailOf(run);
-  // These failures show long after their cause, so their other sentences are about a later time.
+  // These failures become visible long after their cause, so their other sentences describe a later time.
   const showsLate = stall !== undefined || trail !== undefined;
   const findings = [showsLate ? neededFaultsSentence(run, isMinimal) : undefined, ...account.findings];
   const draft: Cause = definedFields({

@@ -1,4 +1,7 @@
-/** The cause of a reported run, worked out once for all reports. A `Cause` is what the manual calls a story. Other files import it from here. */
+/**
+ * The cause of a reported run, computed once for all reports. A `Cause` is what the manual calls a story. Other files import the
+ * type from here.
+ */
 
 import type { TracedRun } from "../../run/run.ts";
 import { partOf } from "../missing.ts";
@@ -15,7 +18,7 @@ export type { Cause } from "./model.ts";
 
 const known = new WeakMap<TracedRun, Cause | undefined>();
 
-/** Undefined when nothing was violated, and for an unconfirmed finding, which has no trace. */
+/** Returns undefined if nothing was violated, and for an unconfirmed finding, which has no trace. */
 export function causeFor({ scenario, run, folder, failure }: ReportedRun, setting: Setting): Cause | undefined {
   if (run.violation === undefined || failure?.unconfirmed === true) return undefined;
   if (!known.has(run)) {

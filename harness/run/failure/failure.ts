@@ -20,10 +20,10 @@ import { signature } from "./signature.ts";
 /** One failure of a campaign, shrunk. */
 export interface Failure extends FailureAnalysis {
   readonly seed: number;
-  /** The digest of that seed's run as it was found, before anything was removed. */
+  /** The digest of the seed's original run, before shrinking removed anything. */
   readonly foundDigest: string;
   readonly violation: Violation;
-  /** The explicit scenario that replays it: the minimal one, or the original plan if shrinking was off. */
+  /** The explicit scenario that replays the failure. It has the minimal plan, or the original plan if shrinking was off. */
   readonly scenario: Scenario;
   readonly run: TracedRun;
   readonly before: Sizes;
@@ -32,25 +32,36 @@ export interface Failure extends FailureAnalysis {
   readonly shrinkRuns: number;
   /** Whether no single part can be removed. */
   readonly minimal: boolean;
-  /** Whether the budget ended the shrinking. Even in a minimal failure, several parts together may then be needless. */
+  /**
+   * Whether shrinking stopped because its budget ran out. If so, even a minimal failure may have several parts that can be
+   * removed together.
+   */
   readonly cutShort?: boolean;
-  /** A search found it and was interrupted before it could be replayed. Its run has no trace, and its digest is all zeros. */
+  /**
+   * A search found the failure, but was interrupted before it could replay it. The run has no trace, and its digest is all zeros.
+   */
   readonly unconfirmed?: true;
-  /** The command was interrupted before the run was traced, so it has no story. Replaying its counterexample gives one. */
+  /**
+   * The command was interrupted before the run was traced, so the failure has no story. Replay its counterexample to get the
+   * story.
+   */
   readonly untraced?: true;
   /** Failures that are the same bug, as far as their stories show, have the same signature. */
   readonly signature: string;
-  /** The lowest thousand other seeds of this campaign with the same bug, in ascending order. */
+  /** The other seeds of this campaign that have the same bug, in ascending order. Only the lowest 1,000 are listed. */
   readonly otherSeeds: readonly number[];
-  /** The number of such seeds beyond those. */
+  /** The number of further seeds with the same bug that `otherSeeds` does not list. */
   readonly moreSeeds?: number;
-  /** For a failure that known assertions hide: how many of those its run ignores. */
+  /** For a failure that is hidden behind known assertions: how many of those assertions its run ignores. */
   readonly knownBefore?: number;
-  /** Only from `seedquake race`. The signature is then its route. */
+  /** Set only by `seedquake race`. The signature is then the route of the race. */
   readonly fromTest?: FromTest;
 }
 
-/** The test that had a race, the routes that raced, the name of the report's folder, and the text of the file that repeats it. */
+/**
+ * The test that had a race, the routes that raced, the name of the report's folder, and the text of the file that reproduces the
+ * race.
+ */
 export interface FromTest {
   readonly test: string;
   readonly routes: string;
@@ -58,9 +69,9 @@ export interface FromTest {
   readonly raceFile: string;
   /** The statements that conflict, in order. */
   readonly conflict?: readonly { readonly client: string; readonly text: string; readonly site?: string | undefined }[];
-  /** Its effects, which identify it together with its route. */
+  /** The effects of the race. Together with the route, they identify the race. */
   readonly cause?: string[] | undefined;
-  /** The table whose appended rows are all the evidence. */
+  /** The name of a table, if the rows appended to that table are the only evidence. */
   readonly onlyTable?: string | undefined;
 }
 
@@ -68,29 +79,34 @@ export interface FailureTask extends ServerShrinking {
   readonly kind: "failure";
   readonly scenario: Scenario;
   readonly run: Run;
-  /** The number of runs that shrinking may take. 0 leaves the plan as it is, or as `from` has it. */
+  /** The maximum number of runs for shrinking. With 0, the plan stays as it is, or as it is in `from`. */
   readonly budget: number;
-  /** This command has made the run on this computer, so it must repeat. One from a journal or a queue may have had other programs. */
+  /**
+   * Whether this command made the run on this computer, so that the run must be repeatable. A run from a journal or a queue may
+   * have used other programs.
+   */
   readonly isLocal?: boolean;
-  /** Whether an unshrunk run is traced from its kept boot. The trace then checks the determinism only of what follows that. */
+  /**
+   * Whether an unshrunk run is traced from its cached boot. The trace then checks determinism only for the time after the boot.
+   */
   readonly reusesBoot?: boolean;
-  /** False leaves the run as it was found and without a trace, for a caller that writes no report. */
+  /** If false, the run stays as it was found and gets no trace. This is for a caller that writes no report. */
   readonly traces?: boolean | undefined;
-  /** How many futures are played from each side of the point of no return, instead of the usual number. */
+  /** Overrides the number of continuations that are run on each side of the point of no return. */
   readonly futures?: number | undefined;
-  /** False leaves out `necessity` and `noReturn`, which the caller then requests separately. */
+  /** If false, `necessity` and `noReturn` are omitted, and the caller requests them separately. */
   readonly analyses?: boolean | undefined;
-  /** False leaves out the nearest run that passes. */
+  /** If false, the nearest passing run is omitted. */
   readonly seeksNearest?: boolean | undefined;
   /** Shrinking ends at this time, in ms since 1970. */
   readonly untilMs?: number | undefined;
-  /** The results of the campaign's search, if that had a time limit. */
+  /** The results of the campaign's search, if the search had a time limit. */
   readonly shared?: Map<string, unknown>;
 }
 
 export type FoundFailure = Omit<Failure, "otherSeeds">;
 
-/** What every step needs. After an interrupt of `watch`, the failure is reported as it is, without further runs. */
+/** The inputs of every step. If `watch` signals an interrupt, the failure is reported as it is, without further runs. */
 interface Job {
   readonly prepared: Prepared;
   readonly catalogue: Catalogue;
@@ -101,7 +117,7 @@ interface Job {
 export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureTask, watch: Watch): FoundFailure {
   const job = { prepared, catalogue, task, watch };
   const { run, budget, from } = task;
-  // A violation that does not repeat, or that happened after the run, cannot be searched for.
+  // Shrinking cannot search for a violation that is not repeatable, or that happened after the run.
   const canShrink = run.violation!.check !== "determinism" && !isLate(run.violation!);
   if (!canShrink || (budget === 0 && from === undefined)) return withoutShrinking(job, run);
   if (!prepared.workload.isMinimal?.(planOf(prepared, run).operations)) return withShrinking(job, run);
@@ -121,7 +137,7 @@ function withoutShrinking(job: Job, run: Run): FoundFailure {
   const unrepeatable = repeats && kind.findNondeterminism(prepared, run, traced, task.isLocal === true);
   if (unrepeatable) return withoutShrinking(job, unrepeatable);
   const explained = explain(watch, () => kind.relatedToFound(prepared, traced)) ?? traced;
-  // If a run does not repeat, whatever else it has violated must not become its story.
+  // If a run is not repeatable, its story must not be about any other violation in that run.
   const { violation: _other, ...withoutViolation } = explained;
   const found = asFound(run, asCounterexample(prepared, explicit, run.violation), repeats ? explained : withoutViolation);
   return { ...found, minimal: workload.isMinimal?.(plan.operations) === true };
@@ -132,7 +148,8 @@ function withShrinking(job: Job, run: Run): FoundFailure {
   const small = forReason("shrink", () => shrink(prepared, catalogue, run.seed, run, task.budget, watch, task));
   const shrunk = prepare(small.scenario, catalogue);
   const traced = withCorrectRun(shrunk, catalogue, tracedOf(shrunk, small.run));
-  // The shrinker limits the events of a candidate, so its run may have ended earlier than the traced one, after the violation.
+  // The shrinker limits the events of a candidate, so after the violation the candidate's run may have ended earlier than the
+  // traced run.
   const repeats = traced.digest === small.run.digest || traced.digest === runAgain(shrunk, small.run.seed).digest;
   if (!repeats || traced.violation === undefined) return withoutShrinking(job, diagnoseDifference(prepared, run));
   const explained = explain(watch, () => shrunk.kind.relatedToShrunk(shrunk, traced, task.seeksNearest !== false)) ?? traced;
@@ -153,9 +170,9 @@ function withShrinking(job: Job, run: Run): FoundFailure {
 }
 
 /**
- * Returns the run to report when a shrunk one does not repeat. A campaign repeats only some of its seeds, so the user's code may be
- * nondeterministic without that having been noticed.
- * @throws an Error if the original run does repeat, which leaves only a bug in seedquake.
+ * Returns the run to report when a shrunk run is not repeatable. A campaign reruns only some of its seeds, so nondeterminism in
+ * the user's code may have gone unnoticed until now.
+ * @throws an Error if the original run is repeatable, because the cause must then be a bug in seedquake.
  */
 function diagnoseDifference(prepared: Prepared, run: Run): Run {
   const again = runAgain(prepared, run.seed);
@@ -170,7 +187,7 @@ function explain(watch: Watch, makeRelatedRuns: () => TracedRun): TracedRun | un
   return stoppable(watch.interrupted, () => forReason("explain", makeRelatedRuns));
 }
 
-/** A failure from which nothing was removed. `scenario` is the explicit one of `traced`. */
+/** Returns a failure that has not been shrunk. `scenario` is the explicit scenario of `traced`. */
 export function asFound(run: Run, scenario: Scenario, traced: TracedRun): FoundFailure {
   const violation = run.violation!;
   const size = sizes(scenario, traced.plan, run);
@@ -188,13 +205,16 @@ export function asFound(run: Run, scenario: Scenario, traced: TracedRun): FoundF
   };
 }
 
-/** A seed's run with everything that its report shows. Related runs, such as the nearest one that passes, take several more runs. */
+/** A seed's run with everything that its report shows. Related runs, such as the nearest passing run, take several more runs. */
 export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number, makesRelatedRuns = true): TracedRun {
   const run = withCorrectRun(prepared, catalogue, runTraced(prepared, seed));
   return makesRelatedRuns ? forReason("explain", () => prepared.kind.relatedToShrunk(prepared, run, true)) : run;
 }
 
-/** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two diverge. */
+/**
+ * Adds to a failing run the same run without the mutant or the planted bug, so that the report can show where the two runs
+ * diverge.
+ */
 function withCorrectRun(prepared: Prepared, catalogue: Catalogue, run: TracedRun): TracedRun {
   const { mutant, mutation, ...correct } = prepared.scenario;
   if (run.violation === undefined || (mutant ?? mutation) === undefined || !prepared.world.repeats) return run;

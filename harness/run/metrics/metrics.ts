@@ -15,7 +15,7 @@ export interface RunMetrics {
   readonly latency: Quantiles;
   /** The longest time in which operations were open and none got a response. */
   readonly unavailable: number;
-  /** How often each fact was stated. */
+  /** How often each fact was recorded. */
   readonly facts: Readonly<Record<string, number>>;
   /** The sums of `ctx.count`, by name and labels, as in `hits{shard=2}`. */
   readonly counters: Readonly<Record<string, number>>;

@@ -14,8 +14,8 @@ export interface DrawnFault {
 }
 
 /**
- * The operations of one run of a workload. `settings` is what a scenario writes under the workload's name
- * (`{ operations: 20, within: "5s" }`). There are exactly as many operations as the settings state, and values are generated without bias.
+ * The operations of one run of a workload. `settings` is what a scenario writes under the workload's name (`{ operations: 20,
+ * within: "5s" }`). There are exactly as many operations as the settings specify, and values are generated without bias.
  * @throws an Error whose message says what is wrong with the settings
  */
 export function operationsArbitrary(

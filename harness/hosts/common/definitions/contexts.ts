@@ -4,23 +4,26 @@ import type { RunInfo } from "../../../workloads/servers/large-values.ts";
 
 /** What the functions of an app receive in a client. */
 export interface Asked<Session = unknown> {
-  /** The names of the servers that clients send requests to: those of the first role. For a last read of `converges`, each entry is the server to read. */
+  /**
+   * The names of the servers that clients send requests to, which are the servers of the first role. For a last read of
+   * `converges`, each entry is the server to read.
+   */
   readonly servers: readonly string[];
   /** The name of this client. */
   readonly client: string;
   /** Returns the names of a role's servers, or of all servers if no role is given. */
   nodes(role?: string): readonly string[];
-  /** Aborts when the client gives up. Hand it to `fetch`. */
+  /** Aborts when the client stops waiting. Pass it to `fetch`. */
   readonly signal: AbortSignal;
   /** What `setup` has returned for this client. */
   readonly session: Session;
-  /** What `largeValues` needs to know. Only `operate` gets it. */
+  /** The information that `largeValues` needs. Only `operate` gets it. */
   readonly run?: RunInfo | undefined;
 }
 
 /** The context that `operate` receives with each operation. */
 export interface OperationContext<Session = unknown, Connection = unknown> extends Asked<Session> {
-  /** The host name of the server to send this operation to. The seed chooses it, and the final requests ask each server. */
+  /** The host name of the server to send this operation to. The seed chooses it, and the final requests go to each server. */
   readonly server: string;
   /** What `connect` has returned for that server. */
   readonly connection: Connection;
@@ -28,9 +31,11 @@ export interface OperationContext<Session = unknown, Connection = unknown> exten
 
 /** The context that `status` receives. */
 export interface StatusContext extends Omit<Asked, "session" | "run"> {
-  /** A TCP port on which the server listens. Each is tried until `status` returns a result, and later calls get that one. */
+  /**
+   * A TCP port on which the server listens. Each port is tried until `status` returns a result, and later calls get that port.
+   */
   readonly port: number;
-  /** Whether the result is used for more than `role` and `follows`. That is so once in each run, before the faults. */
+  /** Whether the result is used for more than `role` and `follows`. This is true once in each run, before the faults. */
   readonly needsDetails: boolean;
   /** Returns the name of the server that has this host name or IP address, or `client` for the caller's own address. */
   nodeOf(host: string): string | undefined;
@@ -42,11 +47,14 @@ export interface Operation {
   readonly [field: string]: unknown;
 }
 
-/** What a flow or the log-in is given. */
+/** The argument of a flow and of `login`. */
 export interface Visit {
   /** The user's name: "ann", "bob" ... */
   readonly user: string;
-  /** As the global `fetch`, for a path of the app. It adds the user's cookies and the headers of `login`, and follows no redirect. */
+  /**
+   * Like the global `fetch`, for a path of the app. It adds the user's cookies and the headers of `login`, and follows no
+   * redirect.
+   */
   fetch(path: string, init?: RequestInit): Promise<Response>;
 }
 
@@ -55,7 +63,7 @@ export interface UnsignedRequest {
   readonly method: string;
   /** The path, with its query. */
   readonly url: string;
-  /** By their names in lower case. */
+  /** The headers, by their lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
   /** Exactly what is sent; empty if the request has no body. */
   readonly body: string;

@@ -2,9 +2,15 @@
 
 import type { AppRole } from "./roles.ts";
 
-/** A page whose tabs are the role's nodes: `tab1`, `tab2` ... for a role named `tab`, first those of `profile1`, then those of `profile2`. */
+/**
+ * A page whose tabs are the role's nodes: `tab1`, `tab2` ... for a role named `tab`, with the tabs of `profile1` before the tabs
+ * of `profile2`.
+ */
 export interface PageRole extends Pick<AppRole, "env" | "replace"> {
-  /** The page's script, relative to the file that defines the app. Its imports are resolved as a bundler for browsers does it. */
+  /**
+   * The page's script, relative to the file that defines the app. Its imports are resolved in the same way as by a bundler for
+   * browsers.
+   */
   readonly page: string;
   /** The number of browser profiles. The tabs of one profile share its storage, cookies, locks, channels and network. Default: 1. */
   readonly profiles?: number;

@@ -2,10 +2,13 @@
 
 /** A node of the simulated cluster. */
 export interface AppNode {
-  /** Its name, which is its host name as well: "api", or "api1", "api2" ... where there are several. */
+  /** The node's name, which is also its host name: "api", or "api1", "api2" ... if the role has several nodes. */
   readonly id: string;
   readonly role: string;
-  /** Its number among the nodes of its role, from 0. It is its place in `peers`, unless it `joins`. Spares follow the others. */
+  /**
+   * The node's index among the nodes of its role, from 0. This is its position in `peers`, unless it `joins`. Spares come after
+   * the other nodes.
+   */
   readonly index: number;
   /** The names of all servers of its role, including itself. For a node that `joins`: the members at the time of its start, and itself. */
   readonly peers: readonly string[];
@@ -21,7 +24,7 @@ export interface AppRole {
   readonly entry: string;
   /**
    * Environment variables: one object for all nodes of the role, or a function that returns them for a node.
-   * NODE_ENV is "production", TZ "UTC" and HOSTNAME the node's name, unless they are set here. `undefined` unsets one.
+   * NODE_ENV is "production", TZ "UTC" and HOSTNAME the node's name, unless they are set here. `undefined` unsets a variable.
    */
   readonly env?: Readonly<Record<string, string | undefined>> | ((node: AppNode) => Readonly<Record<string, string | undefined>>);
   /**
@@ -30,13 +33,20 @@ export interface AppRole {
    */
   readonly envFile?: string;
   /**
-   * Further host names that lead to the role's first node: "api.stripe.com", "*.amazonaws.com", "localhost:6379". The ports 80 and 443, or
-   * the one that is written, lead to the first port on which it listens. `https` and `tls` reach it without encryption.
+   * Further host names that lead to the role's first node: "api.stripe.com", "*.amazonaws.com", "localhost:6379". The ports 80
+   * and 443, or the port that is given, lead to the first port on which the node listens. `https` and `tls` reach the node
+   * without encryption.
    */
   readonly hosts?: readonly string[];
-  /** `false` spares the role from the restarts of `supports: [persistence]`, as a server needs that keeps its data in memory. Default: true. */
+  /**
+   * `false` exempts the role from the restarts of `supports: [persistence]`. Use it for a server that keeps its data in memory.
+   * Default: true.
+   */
   readonly persistent?: boolean;
-  /** Ways in which it may stop on purpose in the simulation. They are counted, and are not a violation. The server must still come back. */
+  /**
+   * Ways in which the process may stop on purpose in the simulation. Such exits are counted, and are not a violation. The server
+   * must still come back.
+   */
   readonly expectedExits?: readonly ExpectedExit[];
   /** Command-line arguments. */
   readonly args?: readonly string[];
@@ -47,11 +57,14 @@ export interface AppRole {
    * simulated disk under the same paths as in the project, with /app as the project's folder.
    */
   readonly files?: readonly string[];
-  /** Files that are created empty on the simulated disk, and with a slash at the end folders: `["../uploads/", "../.env", "/var/log/app/"]`. */
+  /**
+   * Files that are created empty on the simulated disk. A path that ends in a slash is a folder: `["../uploads/", "../.env",
+   * "/var/log/app/"]`.
+   */
   readonly empty?: readonly string[];
   /**
-   * Packages, files and folders that are bundled although the program does not name them: `["ejs", "../test/plugins"]`. Their files are
-   * on the simulated disk too. Computed names work without this; list what a warning says is missing.
+   * Packages, files and folders that are bundled although the program does not name them: `["ejs", "../test/plugins"]`. Their
+   * files are on the simulated disk too. Computed names work without this; list the modules that a warning reports as missing.
    */
   readonly modules?: readonly string[];
   /**
@@ -67,34 +80,46 @@ export interface AppRole {
   readonly setup?: string | Pick<AppRole, "entry" | "args">;
 }
 
-/** A node of a role with `executable`, `go` or `command`. In the simulation, it has an address of its own, and each port the number in `ports`. */
+/**
+ * A node of a role with `executable`, `go` or `command`. In the simulation, each node has a separate address, and each port has
+ * the number that `ports` gives it.
+ */
 export interface CommandNode extends AppNode {
-  /** An empty folder for its data, in which a `command` starts unless the role has `cwd`. It outlasts a kill, and is removed after the run. */
+  /**
+   * An empty folder for the node's data. A `command` starts in this folder unless the role has `cwd`. The folder survives a kill,
+   * and is removed after the run.
+   */
   readonly folder: string;
   /** The IP address on which this node must listen: 127.0.0.1 for a real process. */
   readonly host: string;
   /** Which version to start. Always "new" in a scenario without `old`. */
   readonly version: "old" | "new";
-  /** The scenario's `env`, with that of `old` while the node has the old version. */
+  /** The scenario's `env`, combined with the `env` of `old` while the node runs the old version. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The free port of `host` on which this node must listen, for one of its `ports`. Default: the first. */
+  /** Returns the free port of `host` on which this node must listen, for a name in `ports`. Default: the first name. */
   port(name?: string): number;
-  /** Where a port of any node, this one too, is reached through the faults: "127.0.0.1:20017". `port` is its name or number; default: the first. */
+  /**
+   * Returns the address at which a port of any node, including this node, is reached through the faults: "127.0.0.1:20017".
+   * `port` is the port's name or number; default: the first port.
+   */
   address(node: string, port?: string | number): string;
 }
 
 /** A real program in any language. An app with such a role always runs on real processes. */
 export interface CommandRole extends Pick<AppRole, "nodes" | "hosts" | "envFile"> {
   /**
-   * The program and its arguments; it must stay in the foreground. A path counts from the file that defines the app. A function is called
-   * once for each node and run, or with `old` at each start, and may write files into `node.folder`.
+   * The program and its arguments; the program must stay in the foreground. A path is relative to the file that defines the app.
+   * A function is called once for each node and run, or with `old` at each start, and may write files into `node.folder`.
    */
   readonly command: readonly (string | number)[] | ((node: CommandNode) => readonly (string | number)[]);
-  /** The folder in which it starts, relative to the file that defines the app, such as "..". Default: `node.folder`. */
+  /** The folder in which the program starts, relative to the file that defines the app, such as "..". Default: `node.folder`. */
   readonly cwd?: string;
-  /** Its TCP ports by name, each with the number that `operate` and programs under Node dial. It is ready when the first one is open. */
+  /**
+   * The program's TCP ports by name, each with the number to which `operate` and programs under Node connect. The program is
+   * ready when the first port is open.
+   */
   readonly ports?: Readonly<Record<string, number>>;
-  /** Environment variables. Of your own ones, it gets only PATH. */
+  /** Environment variables. The program inherits only PATH from your environment. */
   readonly env?: CommandNode["env"] | ((node: CommandNode) => CommandNode["env"]);
 }
 
@@ -104,23 +129,35 @@ type Arguments = readonly (string | number)[];
 export interface NativeProgram extends Pick<AppRole, "files">, Pick<CommandRole, "env"> {
   /** Command-line arguments, or a function that returns them for a node. */
   readonly args?: Arguments | ((node: CommandNode) => Arguments);
-  /** How many processors it sees in the simulation, from 1 to 1,024. Default: 4. */
+  /** How many processors the program sees in the simulation, from 1 to 1,024. Default: 4. */
   readonly cpus?: number;
-  /** Further real files and folders that it may read, such as a folder of jars. Unlike `files`, they are not copied and cannot be changed. */
+  /**
+   * Further real files and folders that the program may read, such as a folder of jars. Unlike `files`, they are not copied and
+   * cannot be changed.
+   */
   readonly readable?: readonly string[];
-  /** Returns files that are written into `node.folder` before the node's first start, as their contents by their paths from there. */
+  /**
+   * Returns files that are written into `node.folder` before the node's first start. Each key is a path relative to that folder,
+   * and its value is the file's content.
+   */
   readonly config?: (node: CommandNode) => Readonly<Record<string, string>>;
-  /** The command that builds or installs it, such as "cargo build". It is never run, but shown if the executable or a `readable` path is missing. */
+  /**
+   * The command that builds or installs the program, such as "cargo build". The command is never run, but shown if the executable
+   * or a `readable` path is missing.
+   */
   readonly install?: string;
 }
 
-/** The fields that they have only as roles. They run in the simulation on Linux with x86-64, and as real processes with `--live`. */
+/**
+ * The fields that Go programs and executables have only as roles. These programs run in the simulation on Linux with x86-64, and
+ * as real processes with `--live`.
+ */
 export interface NativeRole extends NativeProgram, Pick<AppRole, "nodes" | "empty" | "hosts" | "envFile" | "persistent"> {
-  /** Its ports by name, for `node.port` and `node.address`. Clients use the first. A live run needs them. */
+  /** The program's ports by name, for `node.port` and `node.address`. Clients use the first port. A live run needs this field. */
   readonly ports?: Readonly<Record<string, number>>;
   /**
-   * Ways in which it may stop on purpose in the simulation, besides stopping on an injected error. They are counted, and are no violation.
-   * The server must still come back.
+   * Ways in which the process may stop on purpose in the simulation, besides stopping on an injected error. Such exits are
+   * counted, and are not a violation. The server must still come back.
    */
   readonly expectedExits?: readonly ExpectedExit[];
   /**
@@ -141,15 +178,18 @@ export interface GoClient extends NativeProgram {
 
 /** An unchanged Go server. */
 export interface GoRole extends GoClient, NativeRole {
-  /** The simulation measures the coverage of its own module, and of these packages too: `["go.etcd.io/raft/v3/..."]`. `false` measures none. */
+  /**
+   * The simulation measures the coverage of the program's module, and also of these packages: `["go.etcd.io/raft/v3/..."]`.
+   * `false` turns coverage off.
+   */
   readonly cover?: readonly string[] | false;
 }
 
 /** A client that is an executable. It gets each operation as a line of JSON on its standard input, like a Go client. */
 export interface ExecutableClient extends NativeProgram {
   /**
-   * An executable or a script that stays in the foreground: its name on the PATH, or its path from the file that defines the app. It may
-   * read the system's folders, and the virtual environment, conda environment or JDK that it belongs to.
+   * An executable or a script that stays in the foreground: its name on the PATH, or its path relative to the file that defines
+   * the app. It may read the system's folders, and the virtual environment, conda environment or JDK that it belongs to.
    */
   readonly executable: string | ((node: CommandNode) => string);
 }
@@ -162,11 +202,14 @@ export interface ExecutableSetup extends Pick<NativeProgram, "args"> {
 
 /** An unchanged Linux server in any language. */
 export interface ExecutableRole extends ExecutableClient, NativeRole {
-  /** A folder of test programs, or of such folders, which the workload `commands` runs on its nodes. It counts from the app's file. */
+  /**
+   * A folder of test programs, or of such folders, which the workload `commands` runs on the role's nodes. The path is relative
+   * to the app's file.
+   */
   readonly commands?: string;
 }
 
-/** A node that only runs test commands. They may test other roles, or a library that stores its data on this node. */
+/** A node that only runs test commands. The commands may test other roles, or a library that stores its data on this node. */
 export interface TesterRole extends Omit<ExecutableRole, "executable" | "args" | "commands"> {
   readonly commands: string;
 }
@@ -177,7 +220,7 @@ export interface ImageRole
     NativeRole,
     "args" | "env" | "envFile" | "config" | "nodes" | "ports" | "hosts" | "cpus" | "expectedExits" | "persistent"
   > {
-  /** Its name in the app's `images`, or else in the local Docker or Podman: "redis:7". */
+  /** The image's name in the app's `images`, or else in the local Docker or Podman: "redis:7". */
   readonly image: string;
   /** Replaces the entry point of the image, and discards its command. */
   readonly entrypoint?: readonly string[];

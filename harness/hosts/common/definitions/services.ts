@@ -7,26 +7,29 @@ import type { AppRole } from "./roles.ts";
  * `command`, and DATABASE_URL unless that role sets it. It runs once, and every run starts from a copy of the result.
  */
 export interface SetupCommand {
-  /** The program and its arguments. A path counts from the file that defines the app. */
+  /** The program and its arguments. A path is relative to the file that defines the app. */
   readonly command: readonly (string | number)[];
   readonly cwd?: string;
   /** Further environment variables. */
   readonly env?: Readonly<Record<string, string | undefined>>;
 }
 
-/** A server that seedquake brings, such as `postgres()` or `smtp()`. It has one node. */
+/** A server that seedquake provides, such as `postgres()` or `smtp()`. It has one node. */
 export interface ServiceRole {
   readonly service: string;
   readonly options: object;
 }
 
-/** The options of a PostgreSQL server. Paths count from the file that defines the app. */
+/** The options of a PostgreSQL server. Paths are relative to the file that defines the app. */
 export interface PostgresOptions extends Pick<AppRole, "hosts"> {
   /** Files of SQL, folders of migrations, and Prisma schemas, applied once and in order. Every run starts from the result. */
   readonly sql?: readonly string[];
   /** A program that runs once after `sql`, such as the migrations of knex. It finds the server in DATABASE_URL and PGHOST. With `command`, the app runs on real processes. */
   readonly setup?: string | Omit<AppRole, "nodes" | "hosts" | "envFile"> | SetupCommand;
-  /** Extensions that the app creates or uses while it runs, such as "pgcrypto". Those of `sql` and `setup` are found without this, and so are those that a CREATE EXTENSION in the app's own files names. */
+  /**
+   * Extensions that the app creates or uses while it runs, such as "pgcrypto". Extensions are found automatically if `sql` or
+   * `setup` uses them, or if a CREATE EXTENSION in the app's own files names them.
+   */
   readonly extensions?: readonly string[];
   /** Settings as in postgresql.conf: `{ synchronous_commit: "off" }`. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
@@ -44,18 +47,21 @@ export interface RedisOptions extends Pick<AppRole, "hosts"> {
 
 /** The options of a stub for outside HTTP services. */
 export interface HttpStubOptions extends Pick<AppRole, "hosts"> {
-  /** JSON bodies by method and path: `{ "POST /v1/charges": { id: "ch_1" } }`. A path also covers those below it. Default: `{}` for every request. */
+  /**
+   * JSON bodies by method and path: `{ "POST /v1/charges": { id: "ch_1" } }`. A path also covers the paths below it. Default:
+   * `{}` for every request.
+   */
   readonly responses?: Readonly<Record<string, unknown>>;
   /**
-   * The requests that have an effect, by its name: `{ charged: "POST /charges" }`. Each is recorded as a fact with the fields of its JSON or
-   * form, unless it repeats an idempotency key. Only in the simulation.
+   * The requests that have an effect, by the name of the effect: `{ charged: "POST /charges" }`. Each request is recorded as a
+   * fact with the fields of its JSON or form body, unless it repeats an idempotency key. This works only in the simulation.
    */
   readonly effects?: Readonly<Record<string, string>>;
   /** The header that has the idempotency key of an effect. Default: "Idempotency-Key". */
   readonly idempotencyHeader?: string;
 }
 
-/** The options of a MySQL server. Paths count from the file that defines the app. */
+/** The options of a MySQL server. Paths are relative to the file that defines the app. */
 export interface MysqlOptions extends Pick<PostgresOptions, "hosts" | "setup"> {
   /** The database that is created, and in which `sql` is applied. Default: "app". */
   readonly database?: string;

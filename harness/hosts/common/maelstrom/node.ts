@@ -1,9 +1,10 @@
 /**
  * `seedquake/node` runs a library that brings its own transport interface as a node of a cluster. The program keeps `setTimeout`,
- * `Date.now`, `node:fs` and the state of its modules, and gets handlers and a context that are named like those of a protocol.
+ * `Date.now`, `node:fs` and the state of its modules, and gets handlers and a context that are named as in a protocol.
  * A role of an app may use it too, and then reaches other nodes through its own sockets.
  *
- * This module is loaded into the user's process, which may be a page. So it imports only protocol/calls.ts and protocol/edits.ts, and types.
+ * This module is loaded into the user's process, which may be a page. So it imports only protocol/calls.ts and protocol/edits.ts,
+ * and types.
  */
 
 import { isNoResponseError, RpcTimeoutError } from "../../../protocol/calls.ts";
@@ -16,7 +17,10 @@ export type { MembershipChange, Ms, NodeId, Request };
 
 /** The event handlers of a node. Each may be async, and other handlers run during an `await`. An uncaught error is a violation. */
 export interface NodeHandlers<Msg = unknown, Op = unknown> {
-  /** Called at each start of the process. Messages arrive meanwhile, but requests and `inspect` wait until its promise has resolved. */
+  /**
+   * Called at each start of the process. Messages arrive meanwhile, but requests and `inspect` wait until the returned promise
+   * has resolved.
+   */
   onStart?(): unknown;
   /** A client asks for an operation of the workload. Respond with `ctx.reply`, `ctx.fail` or `ctx.redirect`, now or later. */
   onRequest?(request: Request<Op>): unknown;
@@ -28,21 +32,25 @@ export interface NodeHandlers<Msg = unknown, Op = unknown> {
   onMembershipChange?(request: Request<MembershipChange>): unknown;
   /** With `network: { reliable: true }`: a connection to this server was opened. */
   onConnect?(peer: NodeId): unknown;
-  /** With `network: { reliable: true }`: the connection to this server was closed. What is in transit, or is sent before the next `onConnect`, is lost. */
+  /**
+   * With `network: { reliable: true }`: the connection to this server was closed. Messages that are in transit, or are sent
+   * before the next `onConnect`, are lost.
+   */
   onDisconnect?(peer: NodeId): unknown;
   /** Returns the node's state for stories and invariants. It must change nothing, and may read the clock. Not called under `--live`. */
   inspect?(): object;
   /**
-   * Returns what a story shows for a message, such as `{ type: "update", keys }`, or undefined to show it as it is. In a program it gets
-   * what `onMessage` gets. In a role of an app it gets the bytes of each binary message, as a Uint8Array. It is called only after a run
-   * that is reported, so it cannot change a verdict, and must not use the clock or the console. If it throws, the story shows the error.
+   * Returns what a story shows for a message, such as `{ type: "update", keys }`, or undefined to show the message unchanged. In
+   * a program, the function gets the same message as `onMessage`. In a role of an app, it gets the bytes of each binary message
+   * as a Uint8Array. It is called only after a run that is reported, so it cannot change a verdict, and it must not use the clock
+   * or the console. If it throws, the story shows the error.
    */
   decodeMessage?(message: Msg, from: NodeId, to: NodeId): unknown;
 }
 
 /**
- * What a node may do. Unlike that of a protocol, it can be used at any time, also in the library's own callbacks. `Responses` has the type
- * of the response to each call, by the call's `type`: `{ read: number; write: boolean }`.
+ * What a node may do. Unlike a protocol's context, this context can be used at any time, also in the library's own callbacks.
+ * `Responses` has the type of the response to each call, by the call's `type`: `{ read: number; write: boolean }`.
  */
 export interface NodeContext<Msg = unknown, Result = unknown, Responses = Unchecked> {
   readonly id: NodeId;
@@ -53,15 +61,17 @@ export interface NodeContext<Msg = unknown, Result = unknown, Responses = Unchec
   /** Servers that run but are not members at the start. */
   readonly spares: readonly NodeId[];
   /**
-   * Sends a copy of the message, which is made as by `JSON.stringify`. It also keeps Buffer, Uint8Array, Map, Set, Date, bigint, NaN and
-   * Infinity. Reports name a message by its field `type`.
+   * Sends a copy of the message, which is made in the same way as by `JSON.stringify`. The copy also preserves Buffer,
+   * Uint8Array, Map, Set, Date, bigint, NaN and Infinity. Reports name a message by its field `type`.
    */
   send(to: NodeId, message: Msg): void;
   /** Sends the message to each receiver (default: all peers). */
   broadcast(message: Msg, to?: readonly NodeId[]): void;
   /**
-   * Sends the message, and resolves to what the peer's `onMessage` returns. It is not retried, but the network may duplicate it.
-   * @throws RpcTimeoutError if no response has arrived after `timeoutMs`. If a handler does not catch it, the handler just ends.
+   * Sends the message, and resolves to what the peer's `onMessage` returns. The message is not retried, but the network may
+   * duplicate it.
+   * @throws RpcTimeoutError if no response has arrived after `timeoutMs`. If a handler does not catch the error, the handler just
+   * ends.
    */
   rpc<Type extends keyof Responses & string>(
     to: NodeId,
@@ -73,7 +83,7 @@ export interface NodeContext<Msg = unknown, Result = unknown, Responses = Unchec
   reply(request: Request, result: Result): void;
   /** Responds that the operation did not happen and never will. If that is not certain, send no response. */
   fail(request: Request, reason: string): void;
-  /** Tells the client to ask `to`, or any other server. The operation did not happen through this request. */
+  /** Tells the client to send the request to `to`, or to any other server. The operation did not happen through this request. */
   redirect(request: Request, to?: NodeId): void;
   /** Records that something happened, for invariants, stories and faults. */
   fact(name: string, data?: object): void;
@@ -111,7 +121,7 @@ const revivers = new Map<string, (value: never) => unknown>([
   ["$Date", (ms: number) => new Date(ms)],
   ["$bigint", BigInt],
   ["$number", Number],
-  // An object of the user's that looks like one of these.
+  // A user's object that looks like one of the encoded values above.
   ["$object", (entries: [string, unknown][]) => Object.fromEntries(entries)],
 ]);
 
@@ -135,7 +145,7 @@ function replace(this: Body, key: string, value: unknown): unknown {
   return reviverOf(value) === undefined ? value : { $object: Object.entries(value as object) };
 }
 
-/** Whether `replace` would change nothing in this value. Looking is quicker than a replacer. `depth` also ends a cycle. */
+/** Whether `replace` would change nothing in this value. This check is faster than a replacer. `depth` also ends a cycle. */
 function isPlainJson(value: unknown, depth = 0): boolean {
   if (typeof value === "number") return Number.isFinite(value);
   if (typeof value !== "object" || value === null) return typeof value !== "bigint" && typeof value !== "function";
@@ -151,7 +161,7 @@ function revive(_key: string, value: unknown): unknown {
   return rebuild === undefined ? value : rebuild(Object.values(value as object)[0] as never);
 }
 
-/** A message is the body of its line, unless it is no plain object or has a field that the line needs. */
+/** A message is the body of its line, unless it is not a plain object or has a field that the line needs. */
 function toBody(message: unknown): Body {
   const isPlain = Object.prototype.toString.call(message) === "[object Object]" && reviverOf(message) === undefined;
   const isFree =
@@ -163,7 +173,9 @@ const fromBody = ({ msg_id: _, ...body }: Body): unknown => ("$message" in body 
 
 const onOneLine = { breakLength: Number.POSITIVE_INFINITY, compact: true, depth: 8 };
 
-/** Only LF ends a line. Since Node.js 24, node:readline also ends one at U+2028 and U+2029, which a string in JSON may contain. */
+/**
+ * Only LF ends a line. Since Node.js 24, node:readline also ends a line at U+2028 and U+2029, which a string in JSON may contain.
+ */
 function readLines(take: (line: string) => unknown): void {
   let rest = "";
   process.stdin.setEncoding("utf8").on("data", (text: string) => {
@@ -287,7 +299,7 @@ class Connection {
         this.calls.delete(id);
         reject(timeout);
       };
-      // Node would fire a longer timer at once.
+      // Node would fire a longer timer immediately.
       const timer = timeoutMs < 2 ** 31 ? setTimeout(expire, timeoutMs) : undefined;
       this.calls.set(id, (value) => {
         this.calls.delete(id);
@@ -300,7 +312,7 @@ class Connection {
     return response;
   }
 
-  /** The first line break ends whatever a library has printed without one. */
+  /** The first line break ends whatever a library has printed without a line break. */
   private write(dest: NodeId, body: Body): void {
     if (typeof dest !== "string") throw new TypeError(`expected the name of a node such as "${this.ctx.id}", found ${dest}`);
     process.stdout.write(`\n${JSON.stringify({ src: this.ctx.id, dest, body }, isPlainJson(body) ? undefined : replace)}\n`);
@@ -312,8 +324,8 @@ let isRunning = false;
 /**
  * Runs this process as a node. `create` is called once in each process, and may be async.
  *
- * In the `program` of a scenario, messages and requests wait for it, for at most 10 s. In a role of an app, the node gets no requests
- * until it has ended, and `ctx.send`, `ctx.broadcast` and `ctx.rpc` throw a TypeError.
+ * In the `program` of a scenario, messages and requests wait for `create`, for at most 10 s. In a role of an app, the node gets
+ * no requests until `create` has finished, and `ctx.send`, `ctx.broadcast` and `ctx.rpc` throw a TypeError.
  * @throws if it is called twice
  */
 export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses = Unchecked>(
