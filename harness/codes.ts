@@ -170,7 +170,7 @@ export type Code = (typeof codes)[number];
 
 /** An error that the user can do something about. */
 export class CodedError extends Error {
-  /** What `seedquake explain` explains. */
+  /** The code for `seedquake explain`. */
   readonly code: Code;
 
   /** `message`: a whole sentence with the place, what was expected, what was found, and what to do. */

@@ -79,7 +79,7 @@ const maxProblems = 50;
 /** The value of `mutant:` that means the correct protocol, for cases and matrices that return to it. */
 export const noMutant = "none";
 
-/** The only scenario of a file. @throws ScenarioError when the file has several, or an error */
+/** The only scenario of a file. @throws ScenarioError when the file has several scenarios, or an error */
 export function loadScenario(text: string, file: string, catalogue: Catalogue): Scenario {
   const [first, ...others] = loadScenarios(text, file, catalogue);
   if (others.length === 0) return first!;

@@ -28,7 +28,7 @@ import type { Moment } from "./trace/moments.ts";
 import type { SilentCheck } from "./trace/monitors.ts";
 import { digestKind, type Recorder } from "./trace/recorder.ts";
 
-/** How often it is checked whether monitors still wait for something. */
+/** The interval between checks of whether monitors are still waiting for something. */
 const lookEveryUs = 20_000;
 
 export class Cluster extends FaultableCluster {
@@ -49,7 +49,7 @@ export class Cluster extends FaultableCluster {
     return this.parts.promises.watch(watchesResources);
   }
 
-  /** Starts all nodes, and runs until the last has started. Clients start with the last server. */
+  /** Starts all nodes, and runs until the last node has started. Clients start with the last server. */
   boot(): void {
     const { nodes } = this.parts.membership;
     const lastUs = Math.max(0, ...nodes.map(({ startOffsetUs = 0 }) => startOffsetUs));
@@ -60,7 +60,10 @@ export class Cluster extends FaultableCluster {
     }
   }
 
-  /** The system is ready. `isWarm`: what its nodes have written so far becomes durable, as if they had been up for a while. */
+  /**
+   * Marks the system as ready. With `isWarm`, everything that its nodes have written so far becomes durable, as if they had been
+   * up for a while.
+   */
   endStartUp(isWarm: boolean): void {
     this.steps.endStartUp();
     for (const { disk } of this.parts.membership.nodes) {
@@ -69,12 +72,12 @@ export class Cluster extends FaultableCluster {
     }
   }
 
-  /** Makes all that a node has written durable. */
+  /** Makes everything that a node has written durable. */
   syncDisk(id: NodeId): void {
     this.find(id).disk.sync(this.nowUs);
   }
 
-  /** What a node's applied writes have made of its disk, and those of them that are not durable. */
+  /** Returns the contents of a node's disk after its applied writes, and the applied writes that are not yet durable. */
   diskOf(id: NodeId): { readonly contents: DiskContents; readonly unsynced: readonly DiskWrite[]; readonly hasPower: boolean } {
     const { disk, up } = this.find(id);
     return { contents: disk.snapshot(), unsynced: [...disk.pending], hasPower: up };
@@ -104,7 +107,10 @@ export class Cluster extends FaultableCluster {
     this.parts.monitors.heal(this.loop.nowUs / 1000, away);
   }
 
-  /** The run has reached its end: monitors judge what must have happened by now; `excused`: but not what they still wait for. */
+  /**
+   * Ends the run: monitors judge what must have happened by now. With `excused`, they do not judge what they are still waiting
+   * for.
+   */
   end(excused = false): void {
     if (this.loop.stop === undefined) this.parts.monitors.end(this.loop.nowUs / 1000, excused);
   }
@@ -116,8 +122,8 @@ export class Cluster extends FaultableCluster {
   }
 
   /**
-   * Drops all state but the results. Otherwise parts of it that the garbage collector has moved to its old generation keep younger ones
-   * alive, and each run leaves three times as much memory to collect.
+   * Drops all state except the results. Otherwise, objects that the garbage collector has moved to its old generation keep
+   * younger objects alive, and each run leaves three times as much memory to collect.
    */
   clear(): void {
     for (const node of this.parts.membership.nodes) node.release();
@@ -126,7 +132,7 @@ export class Cluster extends FaultableCluster {
     forgetHashes();
   }
 
-  /** Schedules an action of the run, such as the begin or end of a planned fault. */
+  /** Schedules an action of the run, such as the beginning or end of a planned fault. */
   at(atUs: number, action: () => void): void {
     this.loop.call(atUs, action);
   }
@@ -155,7 +161,7 @@ export class Cluster extends FaultableCluster {
     return this.parts.steps;
   }
 
-  /** Records that a planned fault begins or ends. `fault` is its word, `described` its parameters or else a text. */
+  /** Records that a planned fault begins or ends. `fault` is its word, and `described` is its parameters or else a text. */
   faultRecord(id: FaultId, phase: "begin" | "end", fault: string, described: FaultItem | string = fault, step?: StepPass): void {
     const { recorder } = this;
     recorder.addToDigest(digestKind.call, hashText(id), phase.length);
@@ -181,7 +187,7 @@ export class Cluster extends FaultableCluster {
     return this.parts.routes;
   }
 
-  /** Makes all later random numbers from other roots. What was generated already stays. */
+  /** Derives all later random numbers from other roots. Values that have already been generated do not change. */
   reroot(roots: Roots): void {
     this.parts.random.roots = roots;
     this.parts.transport.reroot(roots.network);
@@ -192,7 +198,7 @@ export class Cluster extends FaultableCluster {
     return this.parts.diskFaults.withDamagedFiles;
   }
 
-  /** From now on, clients ask only the other servers. */
+  /** From now on, clients send requests only to the other servers. */
   avoidDamagedServers(): void {
     this.parts.membership.avoided = this.damagedServers;
   }
@@ -250,7 +256,7 @@ export class Cluster extends FaultableCluster {
     this.loop.finished = true;
   }
 
-  /** After `finish`: events are handled again. */
+  /** After `finish`: resumes the handling of events. */
   goOn(): void {
     this.loop.finished = false;
   }
@@ -306,7 +312,7 @@ export class Cluster extends FaultableCluster {
   get messages(): number {
     return this.parts.transport.messages;
   }
-  /** How many messages were delivered, lost by chance, and cut by a fault. Those still on their way are in none of these. */
+  /** How many messages were delivered, lost by chance, and cut by a fault. Messages that are still in transit are not counted. */
   get fates(): { readonly delivered: number; readonly lost: number; readonly cut: number } {
     const { counts } = this.recorder;
     const cut = counts[digestKind.cut]! + counts[digestKind.drop]!;
@@ -332,7 +338,7 @@ export class Cluster extends FaultableCluster {
   get diskReads(): readonly DiskRead[] {
     return this.recorder.diskReads;
   }
-  /** What the mutation changed; undefined in a world without one. */
+  /** What the mutation changed; undefined in a world without a mutation. */
   get mutationSeen(): MutationSeen | undefined {
     return this.parts.mutator?.seen;
   }
@@ -357,7 +363,7 @@ export class Cluster extends FaultableCluster {
     return this.parts.monitors.silentChecks();
   }
 
-  /** Names of all facts that the nodes have stated. */
+  /** Names of all facts that the nodes have recorded. */
   get statedFacts(): ReadonlySet<string> {
     return this.parts.monitors.statedFacts;
   }
@@ -367,25 +373,28 @@ export class Cluster extends FaultableCluster {
     return this.parts.transport.network.slowLanesEmptyUs;
   }
 
-  /** After `finish`: goes on as long as a monitor waits for something, until `untilUs` at most. */
+  /** After `finish`: continues as long as a monitor waits for something, until `untilUs` at most. */
   runWhileAwaited(untilUs: number): void {
     this.runWhile(untilUs, () => this.parts.monitors.awaits);
   }
 
-  /** Goes on as long as a condition holds, until `untilUs` at most. */
+  /** Continues as long as a condition holds, until `untilUs` at most. */
   runWhile(untilUs: number, condition: () => boolean): void {
     this.loop.finished = false;
     while (this.loop.stop === undefined && condition() && this.nowUs < untilUs)
       this.runUntil(Math.min(untilUs, this.nowUs + lookEveryUs));
   }
 
-  /** After the heal: goes on until the outcome of every membership change is known, for this long at most. */
+  /** After the heal: continues until the outcome of every membership change is known, for this long at most. */
   settleChanges(maxUs: number): void {
     this.runWhile(this.nowUs + maxUs, () => this.operator?.hasOpenChanges === true);
     this.operator?.retire();
   }
 
-  /** A server has exited by itself, and stays down. Returns false if it may not, because no request to remove it is open or accepted. */
+  /**
+   * A server has exited by itself, and stays down. Returns false if the server may not exit, because no request to remove it is
+   * open or accepted.
+   */
   acceptExit(server: NodeId): boolean {
     const by = this.operator?.removalOf(server);
     if (by !== undefined) this.at(this.nowUs, () => this.abandon(by, server, "down"));
@@ -417,7 +426,7 @@ export class Cluster extends FaultableCluster {
     return Math.max(this.nowUs, ...this.parts.membership.nodes.map(({ terminating }) => terminating?.untilUs ?? 0));
   }
 
-  /** After `finish`: goes on for this long. */
+  /** After `finish`: continues for this long. */
   linger(forUs: number): void {
     this.loop.finished = false;
     this.runUntil(this.nowUs + forUs);
@@ -433,7 +442,7 @@ export class Cluster extends FaultableCluster {
     return this.parts.membership.nodes.some(({ disk }) => disk.cutsFirstStart);
   }
 
-  /** How wrong faults have made the clocks. */
+  /** The clock errors that faults have caused. */
   get clockErrors(): readonly ClockError[] {
     return this.parts.clockFaults.errors;
   }

@@ -48,20 +48,22 @@ export class FaultableCluster implements FaultTarget {
   orchestrator: Orchestrator | undefined = undefined;
   browsers: Browsers | undefined = undefined;
   readonly stubs = new StubFaults((id) => this.effect(id));
-  /** Whether a server that is up takes requests. A world whose servers take time to start replaces it. */
+  /** Whether a server that is up takes requests. A world whose servers take time to start replaces this function. */
   takesRequests: (node: NodeId) => boolean = () => true;
-  /** By device: the faults of the plan that still keep it from starting. Its world fills this before the plan begins. */
+  /**
+   * By device: the faults of the plan that still keep the device from starting. The world fills this map before the plan begins.
+   */
   readonly lateStarts = new Map<NodeId, Set<FaultId>>();
-  /** A world with files replaces it. */
+  /** A world with files replaces this function. */
   hasDamagedFiles: (node: NodeId) => boolean = () => false;
   readonly monitor: NodeId | undefined;
-  /** When each fault began and ended. One whose node is still away ends at Infinity. */
+  /** When each fault began and ended. A fault whose node is still unavailable ends at Infinity. */
   readonly faultPeriods = new Map<FaultId, { readonly fromUs: number; toUs: number }>();
-  /** By fault: when the last process that got SIGTERM from it ended, in µs. */
+  /** By fault: when the last process that got SIGTERM from the fault ended, in µs. */
   readonly terminatedUs = new Map<FaultId, number>();
   protected readonly parts: ClusterParts;
   protected readonly loop: EventLoop;
-  /** Servers that stay away after the heal. */
+  /** Servers that stay unavailable after the heal. */
   protected readonly abandoned = new Map<NodeId, { readonly by: FaultId; readonly how: "down" | "cut-off" | "stopped" }>();
   private readonly hasStreams: boolean;
   private readonly stalls: { readonly id: FaultId; readonly node: NodeId; readonly extraUs: number; untilUs: number }[] = [];
@@ -95,7 +97,7 @@ export class FaultableCluster implements FaultTarget {
     return this.nowUs < this.quietUntilUs;
   }
 
-  /** Periods that overlap are merged. It may be called inside a handler. */
+  /** Begins a quiet period. Periods that overlap are merged. This method may be called inside a handler. */
   beginQuietPeriod(forUs: number): void {
     this.later(0, () => {
       this.quietUntilUs = Math.max(this.quietUntilUs, Math.min(Number.MAX_SAFE_INTEGER, this.nowUs + forUs));
@@ -158,12 +160,12 @@ export class FaultableCluster implements FaultTarget {
     if (this.hasStreams) this.parts.transport.disconnect(id, this.find(first), this.find(second), heard);
     else {
       cutOff(first, second);
-      // Both ends at once, so that what is on its way is lost in both directions.
+      // Both ends are cut off at the same time, so that messages in transit are lost in both directions.
       if (heard === "both") cutOff(second, first);
     }
   }
 
-  /** Whether the server stays away after the heal. */
+  /** Whether the server stays unavailable after the heal. */
   isGone(node: NodeId): boolean {
     return this.abandoned.has(node);
   }
@@ -183,12 +185,12 @@ export class FaultableCluster implements FaultTarget {
     return this.isUp(node) && !this.isTerminating(node) && this.takesRequests(node);
   }
 
-  /** The number of times that it has booted. */
+  /** The number of times that the node has booted. */
   incarnationOf(node: NodeId): number {
     return this.find(node).incarnation;
   }
 
-  /** Whether its process has received SIGTERM and still runs. */
+  /** Whether the node's process has received SIGTERM and still runs. */
   isTerminating(node: NodeId): boolean {
     return this.find(node).terminating !== undefined;
   }
@@ -399,7 +401,7 @@ export class FaultableCluster implements FaultTarget {
     return randomForFault(this.parts.random.roots, id, purpose);
   }
 
-  /** Notes until when a fault lasts. */
+  /** Records when a fault ends. */
   endPeriod(id: FaultId, atUs = this.nowUs): void {
     const period = this.faultPeriods.get(id);
     if (period !== undefined) period.toUs = atUs;

@@ -17,7 +17,7 @@ import {
 } from "./shapes.ts";
 import { Reader, type Sighting } from "./sightings.ts";
 
-/** How an invariant was broken. Baselines know a failure by this word. */
+/** How an invariant was broken. Baselines identify a failure by this word. */
 export type BreachCode = "two-nodes" | "repeated" | "different" | "fell" | "forgotten" | "stated" | "missing" | "too-early";
 
 /** Where a monitor reports. */

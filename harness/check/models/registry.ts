@@ -39,7 +39,7 @@ const all = [
   consensus,
 ];
 
-/** Every model that has a name of its own, by that name. */
+/** All named models, by name. */
 export const models: Readonly<Record<string, Model>> = Object.fromEntries(all.map((model) => [model.name, model as Model]));
 
 /** Other names that people know the models by. */

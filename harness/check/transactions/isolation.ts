@@ -15,14 +15,14 @@ import { inferFromLists } from "./lists.ts";
 import { inferFromRegisters, type RegisterOptions } from "./registers.ts";
 import { Steps, type TransactionModel } from "./steps.ts";
 
-/** The verdict on transactions for one level, and what they show of the others. */
+/** The verdict on transactions for one level, and what the transactions show about the other levels. */
 export interface IsolationResult extends ConsistencyResult {
   readonly consistency: IsolationLevel;
   /** The anomalies that only other levels forbid. */
   readonly allowed: readonly Anomaly[];
   /** The strongest levels that no anomaly breaks. Empty if the history could not be judged whole. */
   readonly holds: readonly IsolationLevel[];
-  /** The weakest levels that one does. */
+  /** The weakest levels that an anomaly breaks. */
   readonly broken: readonly IsolationLevel[];
 }
 
@@ -32,10 +32,10 @@ export interface IsolationOptions extends RegisterOptions {
 }
 
 /**
- * Judges transactions by an isolation level. The input of each is `{ value: steps }`. Its output is the same steps with what the reads
+ * Judges transactions by an isolation level. A transaction's input is `{ value: steps }`. Its output is the same steps with what the reads
  * found, or false if it was aborted. No value may be written twice to one key; such a key makes a valid history "unknown".
  *
- * @throws HistoryError when an operation is no transaction, RangeError when there is no such level
+ * @throws HistoryError when an operation is not a transaction, RangeError when there is no such level
  */
 export function checkTransactions(
   history: History,

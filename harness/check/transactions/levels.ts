@@ -1,6 +1,6 @@
 /** The isolation levels, their partial order, and the anomalies that each forbids: Adya's, with Daudjee and Salem's strong forms. */
 
-/** Each level with those directly below it. A level forbids all that they forbid. */
+/** Each level with the levels directly below it. A level forbids everything that those levels forbid. */
 const below = {
   "read-uncommitted": [],
   "read-committed": ["read-uncommitted"],
@@ -16,7 +16,7 @@ const below = {
 /** An isolation level. What PostgreSQL calls REPEATABLE READ is "snapshot-isolation". */
 export type IsolationLevel = keyof typeof below;
 
-/** All levels, each after those that it implies. */
+/** All levels. Each level comes after the levels that it implies. */
 export const isolationLevels = Object.keys(below) as readonly IsolationLevel[];
 
 const both = ["repeatable-read", "snapshot-isolation"] as const;

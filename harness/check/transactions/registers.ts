@@ -7,7 +7,7 @@ import { show, showKey } from "../anomaly.ts";
 import type { Accesses } from "./accesses.ts";
 import { components, Edges, PROCESS, REALTIME, RW, WR, WW } from "./graph.ts";
 
-/** What a database may promise of each single key, whatever its isolation level. These are Elle's options of the same names. */
+/** What a database may guarantee for each single key, whatever its isolation level. These are Elle's options of the same names. */
 export const keyPromises = ["wfr-keys", "sequential-keys", "linearizable-keys"] as const;
 export type KeyPromise = (typeof keyPromises)[number];
 
@@ -18,7 +18,7 @@ export interface RegisterOptions {
    * have held one other value before the history began.
    */
   readonly initial?: (key: unknown) => unknown;
-  /** Takes the order of versions from these promises alone. By default it is taken from whatever each level itself promises. */
+  /** Takes the order of versions from these guarantees alone. By default the order follows from what each level guarantees. */
   readonly assume?: readonly KeyPromise[];
   /** The database's own order of commits, such as timestamps, by index into the history. */
   readonly commitOrder?: (transaction: number) => number | undefined;

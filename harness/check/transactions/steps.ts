@@ -9,7 +9,7 @@ import { Ints } from "./ints.ts";
 /** What transactions work on: lists that they append to, or registers that they overwrite. */
 export type TransactionModel = "list-append" | "rw-register";
 
-/** ["r", key, what was read], ["append", key, value] or ["w", key, value]. The first may also be spelt "read" and "write". */
+/** ["r", key, what was read], ["append", key, value] or ["w", key, value]. "r" and "w" may also be spelt "read" and "write". */
 export type TransactionStep = readonly [f: string, key: unknown, value?: unknown];
 
 const READ = 0;

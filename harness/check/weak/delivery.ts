@@ -90,7 +90,7 @@ function stretchesOf(operations: readonly Placed[], isData: (one: Placed) => boo
 }
 
 /**
- * Logs by key: one message an offset and one offset a message; sends and polls of a process go forward, and polls skip nothing. A
+ * Checks logs by key: each offset has one message and each message one offset; sends and polls of a process go forward, and polls skip nothing. A
  * process may poll from anywhere after `assign`, `subscribe` or an operation that did not succeed, and in a poll that names `offsets`.
  */
 export function checkKafka(history: History): ConsistencyResult {

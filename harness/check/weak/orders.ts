@@ -16,7 +16,7 @@ const MAX_TEXT = 20_000_000;
 
 const registerOperations: readonly unknown[] = ["read", "write", "cas"];
 
-/** One order of all operations, which keeps that of each process, explains every response. */
+/** Checks that one order of all operations, which preserves the order within each process, explains every response. */
 export function checkSequential(history: History, model: Model): ConsistencyResult {
   const found = new Anomalies();
   const happened = placed(history).filter(({ outcome, input }) => outcome === "ok" || (outcome === "info" && input.f !== "read"));

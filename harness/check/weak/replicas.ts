@@ -50,7 +50,7 @@ function findLost(read: Placed, known: ReturnType<typeof knownElements>, found: 
       );
 }
 
-/** Jepsen's set-full, and Maelstrom's broadcast: reads may lag, but the last one has all that was added or read before it. */
+/** Jepsen's set-full, and Maelstrom's broadcast: reads may lag, but the last read has everything that was added or read before it. */
 export function checkSetFull(history: History): ConsistencyResult {
   const found = new Anomalies();
   let stable = 0;
@@ -104,7 +104,7 @@ function findOutOfBounds(operations: readonly Placed[], fresh: ReadonlySet<Place
   }
 }
 
-/** Jepsen's counter: each read lies between the sum of the additions that had ended, and that of all that had begun. */
+/** Jepsen's counter: each read lies between the sum of the additions that had ended and the sum of all additions that had begun. */
 export function checkCounterBounds(history: History): ConsistencyResult {
   const found = new Anomalies();
   for (const operations of objects(history)) findOutOfBounds(operations, new Set(operations), found);

@@ -24,7 +24,7 @@ const ownFault = z.looseObject(envelope).meta({
   not: { propertyNames: { not: own } },
 });
 
-/** One branch for each fault, so that an editor completes exactly its options. Unknown keys are refused. */
+/** The JSON schema of scenarios. Each fault has a branch, so that an editor completes exactly that fault's options. Unknown keys are refused. */
 export function jsonSchema(catalogue: Catalogue): Json {
   const items = [...catalogue.faults.map(faultSchema), ownFault];
   const changes = z.union(items.map((item) => item.partial().meta({ description: "The keys of a fault that change." })));

@@ -13,7 +13,7 @@ import { askedServers } from "../../worlds/world.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "../catalogue.ts";
 import { withMembers } from "./sizes.ts";
 
-/** Plans as a fast-check arbitrary, always generated without bias. It shrinks any plan, also one from a file, by removing parts. */
+/** Plans as a fast-check arbitrary, always generated without bias. It shrinks any plan, even a plan from a file, by removing parts. */
 export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbitrary<Plan> {
   const { explicit } = scenario;
   return new PlanArbitrary(explicit === undefined ? createGenerator(scenario, catalogue) : () => explicit.plan);

@@ -2,7 +2,7 @@
 
 import type { Code } from "../../codes.ts";
 
-/** Both count from 1. */
+/** The line and the column both count from 1. */
 export interface Position {
   readonly line: number;
   readonly column: number;
@@ -10,7 +10,7 @@ export interface Position {
 
 export interface Flaw extends Position {
   readonly message: string;
-  /** What `seedquake explain` explains. */
+  /** The code for `seedquake explain`. */
   readonly code?: Code | undefined;
 }
 
@@ -18,7 +18,7 @@ export interface ScenarioProblem extends Flaw {
   readonly file: string;
 }
 
-/** A scenario file with errors. The message has one line for each: "file:line:column: sentence". */
+/** A scenario file with errors. The message has one line for each error: "file:line:column: sentence". */
 export class ScenarioError extends Error {
   override readonly name = "ScenarioError";
   readonly problems: readonly ScenarioProblem[];

@@ -1,6 +1,7 @@
 /**
  * What the standard functions of JavaScript and Node.js do inside the handlers of one incarnation of a node. The traps in
- * contract/guards.ts pass their calls here. It is created at the first such call, so a protocol that uses only ctx pays nothing for it.
+ * contract/guards.ts pass their calls here. The object is created at the first such call, so a protocol that uses only ctx pays
+ * nothing for it.
  */
 
 import type { AsyncLocalStorage } from "node:async_hooks";
@@ -21,7 +22,10 @@ import { AmbientTimers } from "./timers.ts";
 type ChannelClass = new (...args: unknown[]) => object;
 type Implementation = (ambient: Ambient, args: unknown[], real: RealCall, self: unknown) => unknown;
 
-/** Node accepts so many random bytes in every function. Its own check is skipped up to there, since it starts a job that must be watched. */
+/**
+ * Node accepts this many random bytes in every function. Up to this size, Node's argument check is skipped, because it starts a
+ * job that must be watched.
+ */
 const usualBytes = 65_536;
 
 const clear: Implementation = ({ timers }, [handle], real) => timers.clear(handle, real);
@@ -43,7 +47,10 @@ const allUnsimulated = (prefix: string, keys: readonly string[], instead: string
 
 const postOutside = unsimulated("a channel that no node has created", "create it in the node's constructor or in a handler");
 
-/** By the names of the traps. `real` is Node's own function. It checks the arguments, so that the errors are Node's. */
+/**
+ * The implementations, by the name of the trap. `real` is Node's own function. It is called to check the arguments, so that the
+ * errors are the same as in Node.
+ */
 const implementations: Readonly<Record<string, Implementation>> = {
   now: ({ clock }) => clock.dateNow(),
   "performance.now": ({ clock }) => clock.elapsedUs() / 1000,
@@ -166,7 +173,7 @@ export class Ambient implements StandardCalls {
     return this.broadcastClass;
   }
 
-  /** `type` is the class after `new`. The channel becomes an instance of it, with simulated members. */
+  /** `type` is the class after `new`. The channel becomes an instance of that class, with simulated members. */
   createChannel(name: string, simulated: ChannelClass, args: unknown[], type: unknown): object {
     const { prototype } = type as ChannelClass;
     if (type !== Reflect.get(globalThis, name)) this.giveUp(`a subclass of ${name}`, "keep the channel in a field");
@@ -174,7 +181,10 @@ export class Ambient implements StandardCalls {
     return new simulated(...args);
   }
 
-  /** In ms. An event that Node itself has created gets the time at which it is first asked for. */
+  /**
+   * Returns the time stamp of an event, in ms. An event that Node itself has created gets the time at which its time stamp is
+   * first read.
+   */
   timeOf(event: object): number {
     const ms = this.eventTimes.get(event) ?? this.clock.elapsedUs() / 1000;
     if (!this.incarnation.isInspected) this.eventTimes.set(event, ms);
@@ -199,7 +209,7 @@ export class Ambient implements StandardCalls {
     if (!isInspected) deps.handler.noteRefusal(node, error);
   }
 
-  /** A line of the console goes to the trace. It is no effect, so it changes neither the digest nor the places of crashes. */
+  /** A console line goes to the trace. It is not an effect, so it changes neither the digest nor the crash points. */
   print(args: unknown[]): void {
     const { incarnation } = this;
     const { recorder, handler } = incarnation.deps;

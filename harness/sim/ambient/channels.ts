@@ -48,7 +48,7 @@ export class MessagePort extends NodeEventTarget {
   readonly #later: Later;
   #other: MessagePort = this;
   readonly #queue: Message[] = [];
-  /** How many messages have had their turn while the port was not started. */
+  /** The number of messages that have had their turn while the port was not started. */
   #waiting = 0;
   #isStarted = false;
   #hasRef = false;
@@ -173,7 +173,7 @@ export class MessagePort extends NodeEventTarget {
     this.#announceClose();
   }
 
-  /** A port that loses its last listener keeps further messages. `before` is the number that it had. */
+  /** A port that loses its last listener keeps further messages. `before` is the number of listeners that the port had. */
   #stopIfUnheard(before: number): void {
     if (before > 0 && this.#count("message") === 0) this.#isStarted = this.#hasRef = false;
   }

@@ -1,4 +1,7 @@
-/** The standard clocks of a node: `Date` reads its wall clock, and all others its stopwatch. Clock faults apply as they do to ctx. */
+/**
+ * The standard clocks of a node: `Date` reads its wall clock, and all other clocks read its stopwatch. Clock faults apply as they
+ * do to ctx.
+ */
 
 import type { RealCall } from "../contract/guards.ts";
 import type { Incarnation } from "./incarnation.ts";

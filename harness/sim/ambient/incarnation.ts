@@ -13,7 +13,7 @@ export class Incarnation {
   readonly context: ContextChecks;
   readonly deps: AmbientDependencies;
   readonly node: SimNode;
-  /** What the constructor has done. A constructor has no effects, so these become the first ones of onStart. */
+  /** The actions of the constructor. A constructor has no effects, so these actions become the first effects of onStart. */
   private readonly early: (() => void)[] = [];
 
   constructor(context: ContextChecks, deps: AmbientDependencies, node: SimNode) {
@@ -22,7 +22,7 @@ export class Incarnation {
     this.node = node;
   }
 
-  /** Whether its `inspect()` is running, which must not change the run. */
+  /** Whether the node's `inspect()` is running. That call must not change the run. */
   get isInspected(): boolean {
     return this.node.inspectingAtUs !== undefined;
   }
@@ -31,7 +31,7 @@ export class Incarnation {
     if (this.isInspected) throw new Error(`${call} was used in inspect(), which may only read the node's fields and its clocks`);
   }
 
-  /** Calls `add`, which adds to the effects of the handler, as soon as there is one. */
+  /** Calls `add`, which adds to the effects of the handler, as soon as a handler is running. */
   record(add: () => void): void {
     if (this.deps.handler.constructing === this.context) this.early.push(add);
     else add();

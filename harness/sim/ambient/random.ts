@@ -1,6 +1,7 @@
 /**
- * The standard random numbers of a node. They have the keys of ctx.random: the seed, the node, the millisecond and a counter. But code
- * makes unique ids of them, and among 10,000 hashes of 32 bits two are equal in every hundredth run. So their state is wider.
+ * The standard random numbers of a node. They use the same keys as ctx.random: the seed, the node, the millisecond and a counter.
+ * But code makes unique ids from these numbers, and among 10,000 hashes of 32 bits, two are equal in one run out of a hundred. So
+ * these numbers have a wider state.
  */
 
 import { bytesOf, uuidOf } from "../contract/importing.ts";
@@ -11,7 +12,7 @@ import type { Incarnation } from "./incarnation.ts";
 
 export class AmbientRandom {
   private readonly incarnation: Incarnation;
-  /** Counts the numbers of `inspect()`, which must not change those of the handlers. */
+  /** Counts the random numbers that `inspect()` uses. They must not change the random numbers of the handlers. */
   private inspections = 0;
 
   constructor(incarnation: Incarnation) {

@@ -22,7 +22,7 @@ export class Timeline {
     this.clock = clock;
   }
 
-  /** The arguments for a PerformanceMark, with the node's time unless they have one. */
+  /** The arguments for a PerformanceMark, with the node's time unless the arguments contain a time. */
   withTime(args: unknown[]): unknown[] {
     const options = args[1] as Options | undefined;
     return args.length === 0 ? args : [args[0], { ...options, startTime: options?.["startTime"] ?? this.nowMs() }];

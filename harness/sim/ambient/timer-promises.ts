@@ -5,7 +5,7 @@ import type { Handle } from "./timers.ts";
 
 type Start = (callback: RealCall) => Handle;
 
-/** Like Node's class of this name, which it does not export. */
+/** Like Node's class of this name, which Node does not export. */
 class AbortError extends Error {
   readonly code = "ABORT_ERR";
   override readonly name = "AbortError";
@@ -15,7 +15,7 @@ class AbortError extends Error {
   }
 }
 
-/** @throws AbortError if the signal is already aborted, and TypeError if it is none */
+/** @throws AbortError if the signal is already aborted, and TypeError if it is not a signal */
 function signalOf(options: unknown = {}): AbortSignal | undefined {
   const signal = (options as { readonly signal?: AbortSignal } | null)?.signal;
   if (typeof options !== "object" || options === null || (signal !== undefined && !("aborted" in Object(signal)))) {
@@ -42,7 +42,7 @@ export function waitFor(start: Start, options: unknown): Promise<unknown> {
   return stopListening === undefined ? promise : promise.finally(stopListening);
 }
 
-/** Yields `value` once for each interval, also for those that have passed while the consumer was busy. */
+/** Yields `value` once for each interval, including the intervals that have passed while the consumer was busy. */
 export async function* intervalsOf(start: Start, value: unknown, options: unknown): AsyncGenerator<unknown> {
   const signal = signalOf(options);
   let due = 0;

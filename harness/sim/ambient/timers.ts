@@ -1,6 +1,7 @@
 /**
- * setTimeout, setInterval and setImmediate of a node, with handles like those of Node.js. Each is set and cleared through an effect, as
- * the timers of ctx are. So a crash discards it, a pause delays it, and faults know it by the name of its function.
+ * setTimeout, setInterval and setImmediate of a node, with handles that behave as in Node.js. Each timer is set and cleared
+ * through an effect, like the timers of ctx. So a crash discards the timer, a pause delays it, and faults identify it by the name
+ * of its function.
  */
 
 import type { AsyncResource } from "node:async_hooks";
@@ -12,10 +13,13 @@ import { Wakeup } from "../node/wakeups.ts";
 import { earlyByUs } from "./early.ts";
 import type { Incarnation } from "./incarnation.ts";
 
-/** Node replaces a longer delay with 1 ms, as it does a shorter one than that. */
+/** Node replaces a longer delay with 1 ms. It does the same with a delay below 1 ms. */
 const maxDelayMs = 2 ** 31 - 1;
 
-/** An immediate that another one sets runs this much later. Otherwise time would stand still while code polls with setImmediate. */
+/**
+ * An immediate that is set by another immediate runs this much later. Otherwise time would stand still while code polls with
+ * setImmediate.
+ */
 const turnUs = 10;
 
 /** One call of a timer function. */
@@ -24,7 +28,7 @@ interface Scheduled {
   readonly handle: Handle;
   /** Undefined for an immediate. */
   readonly delayMs: number | undefined;
-  /** The line that has called the function; only beside a trace. */
+  /** The line that has called the function; only in a traced run. */
   readonly site: string | undefined;
   isCleared: boolean;
 }
@@ -93,9 +97,9 @@ class Timeout extends Handle {
 
 export class AmbientTimers {
   private readonly incarnation: Incarnation;
-  /** Those that are set, by their ids. */
+  /** The timers that are set, by id. */
   private readonly pending = new Map<number, Scheduled>();
-  /** When the last immediate runs, in true time. No later one may overtake it. */
+  /** When the last immediate runs, in true time. No later immediate may overtake it. */
   private immediateUs = 0;
 
   constructor(incarnation: Incarnation) {
@@ -111,7 +115,7 @@ export class AmbientTimers {
     return this.create("setImmediate", callback, args, undefined);
   }
 
-  /** `handle` may be an id. The handle of a real timer, such as one from the import of a module, goes to `real`. */
+  /** `handle` may be an id. The handle of a real timer, such as a timer that a module set during its import, goes to `real`. */
   clear(handle: unknown, real: RealCall): void {
     const own = typeof handle === "number" || typeof handle === "string" ? this.pending.get(Number(handle))?.handle : handle;
     if (own instanceof Handle) own[Symbol.dispose]();
@@ -192,7 +196,7 @@ export class AmbientTimers {
   }
 }
 
-/** Whether it is the `resolve` of a promise, so that the timer is a sleep. Other functions of the engine have names. */
+/** Whether the callback is the `resolve` of a promise, so that the timer is a sleep. Other functions of the engine have names. */
 function isResolver(callback: RealCall): boolean {
   return callback.name === "" && Function.prototype.toString.call(callback) === "function () { [native code] }";
 }

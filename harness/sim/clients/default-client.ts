@@ -5,12 +5,15 @@
 import type { ClientPolicy, Node, NodeId, Request } from "../../protocol.ts";
 import type { AskingContext, Hosts, NodeResponse } from "../contract/client-context.ts";
 
-/** How many redirects one try follows before it waits, as two servers may redirect to each other. */
+/** How many redirects one attempt follows before the client waits, as two servers may redirect to each other. */
 const maxHops = 6;
-/** How long it waits when no server knows whom to ask, in ms. */
+/** How long the client waits when no server names a server to redirect to, in ms. */
 const waitMs = 40;
 
-/** The orders that it accepts. They make it send a request again: the open one, the last one that got a response, or either. */
+/**
+ * The orders that the client accepts. Each makes the client resend a request: the open request, the last request that got a
+ * response, or either.
+ */
 export const resubmits = { open: "resubmit open", answered: "resubmit answered", any: "resubmit" } as const;
 
 /** Search strategies hash the state of nodes, so renaming a field here would change the schedules that they choose. */
@@ -28,7 +31,7 @@ export class DefaultClient implements Node<NodeResponse> {
   private open: NodeId[] = [];
   /** The last request that the fault `resubmit` may send again, and its receiver; not a request that certainly did not happen. */
   private last: { readonly request: Request; readonly to: NodeId } | undefined;
-  /** A private name keeps it out of the hashed state. */
+  /** A private name keeps this field out of the hashed state. */
   readonly #isOutdated: Hosts["isOutdated"];
 
   constructor(ctx: AskingContext, policy: ClientPolicy, { asked, spares, isOutdated }: Hosts) {
@@ -46,7 +49,7 @@ export class DefaultClient implements Node<NodeResponse> {
     if (this.favourite !== undefined && this.#isOutdated?.(this.favourite) === true) this.favourite = undefined;
     const { impatientPpm = 0, tryMs, timeoutMs } = this.policy;
     const isImpatient = impatientPpm > 0 && this.ctx.random.integer(1, 1_000_000) <= impatientPpm;
-    // The timer carries no data otherwise, as that is part of the digest.
+    // The timer carries no data otherwise, because a timer's data is part of the digest.
     const earlyMs = isImpatient ? this.ctx.random.integer(1, Math.max(1, Math.floor(tryMs))) : undefined;
     this.ctx.setTimer("give up", earlyMs ?? timeoutMs, earlyMs);
     this.ask(this.serverNamedBy(request) ?? this.favourite ?? this.ctx.random.pick(this.servers));
@@ -62,13 +65,13 @@ export class DefaultClient implements Node<NodeResponse> {
     if (request === undefined || response.request !== request.id) return;
     switch (response.kind) {
       case "ok":
-        // A server of another role may have responded, which clients do not ask.
+        // The response may come from a server of another role, to which clients send no requests.
         if (this.isKnownServer(from)) this.favourite = from;
         this.end(from);
         this.ctx.reply(request, response.result);
         return;
       case "fail":
-        // The server that was asked may have had another one respond.
+        // The server that got the request may have had another server respond.
         if (!this.recordResponse(from)) this.open.pop();
         this.end(this.open[0]);
         if (this.open.length > 0)
@@ -76,7 +79,7 @@ export class DefaultClient implements Node<NodeResponse> {
         else this.ctx.fail(request, response.reason);
         return;
       case "redirect":
-        // A duplicate response says nothing about the server that was asked since.
+        // A duplicate response says nothing about the server that has received the request since then.
         if (this.recordResponse(from)) this.followRedirect(from, response.to);
     }
   }
@@ -126,7 +129,7 @@ export class DefaultClient implements Node<NodeResponse> {
     else this.ctx.cancelTimer("try");
   }
 
-  /** Notes that the server has responded; false when it had no open request. */
+  /** Records that the server has responded. Returns false if the server had no open request. */
   private recordResponse(server: NodeId): boolean {
     const at = this.open.indexOf(server);
     if (at < 0) return false;

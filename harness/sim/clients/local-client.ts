@@ -3,7 +3,10 @@
 import type { ClientPolicy, Node, NodeId, Request } from "../../protocol.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
 
-/** How long it takes to find that a server takes no requests, in ms. Without that, a final request would be retried forever at one time. */
+/**
+ * How long it takes to find that a server takes no requests, in ms. Without this delay, a final request would be retried forever
+ * at the same virtual time.
+ */
 const refusalMs = 10;
 
 export class LocalClient implements Node<NodeResponse> {
@@ -11,11 +14,11 @@ export class LocalClient implements Node<NodeResponse> {
   private readonly timeoutMs: number;
   private readonly servers: readonly NodeId[];
   private request: Request | undefined;
-  /** Private names keep these out of the state that search strategies hash. */
+  /** Private names keep these fields out of the state that search strategies hash. */
   readonly #allServers: readonly NodeId[];
   readonly #isAvailable: (server: NodeId) => boolean;
 
-  /** `servers`: those among which it chooses, if an operation has no field `replica`. */
+  /** The client chooses among `servers` if an operation has no field `replica`. */
   constructor(
     ctx: AskingContext & { readonly servers: readonly NodeId[] },
     { timeoutMs }: ClientPolicy,

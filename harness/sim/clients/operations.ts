@@ -25,11 +25,14 @@ export interface ClientOperation {
   outcome: "open" | "ok" | "fail" | "info";
   output: unknown;
   reason: string | undefined;
-  /** The client gave up because no response came in time. */
+  /** The client stopped waiting because no response came in time. */
   timedOut: boolean;
-  /** The node that the client heard from meanwhile: undefined if none, null if several. */
+  /**
+   * The node from which the client received messages during the operation: undefined if there was none, null if there were
+   * several.
+   */
   heardFrom: NodeId | null | undefined;
-  /** The same for the server of a protocol to which it sent the request. */
+  /** Like `heardFrom`, for the server of a protocol to which the client sent the request. */
   receiver?: NodeId | null | undefined;
   /** Set if a server's response has reached the default client after the timeout. */
   hasLateResponse?: true;
@@ -62,7 +65,7 @@ export class Operations implements OperationHooks {
   private readonly deps: Dependencies;
   private readonly states = new Map<NodeIdentity, ClientState>();
   private position = 0;
-  /** By the id of an operation: who waits for its outcome. */
+  /** The callback that waits for the outcome of each operation, by the operation's id. */
   private readonly waiting = new Map<string, (operation: ClientOperation) => void>();
 
   constructor(deps: Dependencies) {
@@ -81,7 +84,10 @@ export class Operations implements OperationHooks {
     });
   }
 
-  /** Gives an operation to a free client, or else to each in turn, ahead of its backlog. `onDone` is called inside a handler of that client. */
+  /**
+   * Gives an operation to a free client, or else to each client in turn, ahead of its backlog. `onDone` is called inside a
+   * handler of that client.
+   */
   offerFirst(id: string, op: unknown, onDone: (operation: ClientOperation) => void): void {
     const all = [...this.states];
     const [client, state] = all.find(([{ up }, { open }]) => up && open === undefined) ?? all[this.waiting.size % all.length]!;
@@ -90,7 +96,10 @@ export class Operations implements OperationHooks {
     this.beginSoon(client, state);
   }
 
-  /** Gives a client an operation now. `onDone` is called once it has ended, outside any handler, and never if it is dropped. */
+  /**
+   * Gives a client an operation now. `onDone` is called outside any handler once the operation has ended, and never if the
+   * operation is dropped.
+   */
   perform(client: NodeIdentity, id: string, op: unknown, onDone: (operation: ClientOperation) => void): void {
     const { loop } = this.deps;
     this.waiting.set(id, (operation) => loop.call(loop.nowUs, () => onDone(operation)));
@@ -217,7 +226,7 @@ export class Operations implements OperationHooks {
         site: undefined,
       });
     else {
-      // It waited in the inbox of a paused client, and has not begun.
+      // The operation waited in the inbox of a paused client, and has not begun.
       state.open = undefined;
       state.backlog.unshift({ id: open.id, op: open.op });
     }

@@ -6,7 +6,7 @@
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { hasHashedBytes, hashBytes } from "./plain.ts";
 
-/** The trace has longer arrays only in part. */
+/** The trace shows only a part of a longer array. */
 const longestShown = 256;
 
 /** Frozen data with copies of its byte arrays, or `value` itself if it has none. A Buffer stays a Buffer. */

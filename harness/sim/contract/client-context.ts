@@ -15,10 +15,13 @@ export interface AskingContext extends ClientContext {
 
 /** The servers that a client knows. */
 export interface Hosts {
-  /** Servers that stay away for good leave this list at the heal, as operators take them out of a service's addresses. */
+  /**
+   * Servers that stay unavailable permanently are removed from this list at the heal, just as operators remove them from a
+   * service's addresses.
+   */
   readonly asked: readonly NodeId[];
-  /** Asked only after a redirect. */
+  /** These servers get requests only after a redirect. */
   readonly spares: readonly NodeId[];
-  /** Whether the members have changed, and this server is not among those to ask. */
+  /** Whether the members have changed, and this server should no longer get requests. */
   readonly isOutdated?: (server: NodeId) => boolean;
 }

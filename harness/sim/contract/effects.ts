@@ -27,23 +27,23 @@ export const effectKind = {
   flushEnds: 22,
 } as const;
 
-/** An effect that a mutation left out. It keeps its place among the others. */
+/** An effect that a mutation left out. It keeps its place among the other effects. */
 export interface SkippedEffect {
   readonly kind: number;
   readonly subject: unknown;
   readonly detail: unknown;
   readonly number: number;
   readonly hash: number;
-  /** Whether the run differs without it; undefined when that is only known at its turn. */
+  /** Whether the run differs without the effect. Undefined if that is known only when the effect's turn comes. */
   readonly matters: boolean | undefined;
 }
 
 /**
- * A record that only the trace gets: a call that a fault has refused, or a line of the console. It is no effect, because crashes are
- * placed by counting those.
+ * A record that only the trace gets: a call that a fault has refused, or a line of the console. It is not an effect, because
+ * crashes are placed by counting effects.
  */
 export interface TraceNote {
-  /** How many effects precede it. */
+  /** How many effects precede the note. */
   readonly after: number;
   readonly record:
     | { readonly kind: "disk"; readonly says: string; readonly by: string; readonly isRefusal: true }
@@ -86,16 +86,16 @@ export class Effects {
   readonly hashes: number[] = [];
   /** The line of source behind each effect; undefined without a trace. */
   sites: (string | undefined)[] | undefined = undefined;
-  /** Those that the trace still lacks, in order. */
+  /** The notes that are not yet in the trace, in order. */
   notes: TraceNote[] | undefined = undefined;
   count = 0;
-  /** How many were added in the whole run. */
+  /** The number of effects that were added in the whole run. */
   total = 0;
-  /** How many effects of the same handler came before the first of these. */
+  /** How many effects of the same handler came before the first effect in this list. */
   base = 0;
   private earlierKinds: readonly number[] = [];
 
-  /** The kinds of all effects of the handler, with those that came before these. */
+  /** The kinds of all effects of the handler, including the effects that came before this list. */
   kindsOfHandler(): number[] {
     return this.earlierKinds.concat(this.kinds.slice(0, this.count));
   }
@@ -155,7 +155,10 @@ export class Effects {
     this.notes = undefined;
   }
 
-  /** Moves the effects at these places behind the one at `last`, which is none of them. They keep their order. */
+  /**
+   * Moves the effects at `places` to directly after the effect at `last`, which is not in `places`. The moved effects keep their
+   * order.
+   */
   delay(places: readonly number[], last: number): void {
     const columns: unknown[][] = [this.kinds, this.subjects, this.details, this.numbers, this.hashes];
     if (this.sites !== undefined) columns.push(this.sites);
@@ -168,7 +171,7 @@ export class Effects {
     }
   }
 
-  /** Returns a function that puts the present effects back into the same arrays, after another handler has used them. */
+  /** Returns a function that puts the present effects back into the same arrays, after another handler has used the arrays. */
   save(): () => void {
     const { count, notes } = this;
     const columns: unknown[][] = [this.kinds, this.subjects, this.details, this.numbers, this.hashes];

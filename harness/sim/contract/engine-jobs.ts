@@ -1,4 +1,4 @@
-/** Makes the background work of V8 visible to node:async_hooks, which otherwise reports only that of Node. */
+/** Makes the background work of V8 visible to node:async_hooks, which otherwise reports only Node's background work. */
 
 import { AsyncResource } from "node:async_hooks";
 import { captureStack } from "./sites.ts";
@@ -6,7 +6,7 @@ import { captureStack } from "./sites.ts";
 /** The resource of each job has this prefix and the name of its function as its type. */
 export const engineJob = "seedquake: ";
 
-/** All functions of V8 whose promise it settles in a later turn of the event loop. `import()` goes through Node. */
+/** All functions of V8 whose promise V8 settles in a later turn of the event loop. `import()` goes through Node. */
 const functions = {
   WebAssembly: ["compile", "compileStreaming", "instantiate", "instantiateStreaming"],
   Atomics: ["waitAsync"],

@@ -31,12 +31,14 @@ export class AmbientError extends Error {
   }
 }
 
-/** Takes the place of `instead` in the message. Baselines store the words of `instead`, so those stay. */
+/** Replaces `instead` in the message. Baselines store the text of `instead`, so that text must not change. */
 const withPromises: Readonly<Record<string, string>> = {
   fetch: "ctx.send or ctx.rpc",
 };
 
-/** What is refused where no node takes the call. A protocol's node takes all but `fetch` and the last. */
+/**
+ * The calls that are refused if no node handles them. A protocol's node handles all of them except `fetch` and the last entry.
+ */
 const instead: Readonly<Record<string, string>> = {
   Date: "ctx.now() for the wall clock or ctx.elapsed() for durations",
   "Math.random": "ctx.random",
@@ -65,7 +67,7 @@ const byLocale: readonly (readonly [string, readonly string[]])[] = [
 
 export type RealCall = (...args: unknown[]) => unknown;
 
-/** What takes the calls of the traps for one node. */
+/** Handles the calls of the traps for one node. */
 export interface StandardCalls {
   /** `real` is the guarded function, bound to `self`. */
   call(name: string, args: unknown[], real: RealCall, self: unknown): unknown;
@@ -73,12 +75,18 @@ export interface StandardCalls {
   refuses(error: AmbientError): void;
 }
 
-/** The ctx of the node whose code runs. That of a hosted program has no `ambient`, since its host has globals of its own. */
+/**
+ * The ctx of the node whose code is running. The ctx of a hosted program has no `ambient`, because its host provides separate
+ * globals.
+ */
 export interface GuardedContext {
   readonly ambient?: StandardCalls | undefined;
 }
 
-/** What a simulated timer returns. Node's own functions must not get one: clearImmediate would miscount the real immediates. */
+/**
+ * What a simulated timer returns. Node's own functions must not get such a handle: clearImmediate would miscount the real
+ * immediates.
+ */
 export class SimulatedHandle {}
 
 function refuse(name: string, use = instead[name]!): never {
@@ -100,9 +108,9 @@ interface Trap {
 const current = (): GuardedContext | undefined => running ?? findRunning?.();
 const isInside = (): boolean => current() !== undefined;
 
-/** A handler must name the locale of a method that takes one. */
+/** Inside a handler, a method that takes a locale must be given an explicit locale. */
 function trapOfMethod(real: unknown, type: string, method: string): unknown {
-  // The first argument of localeCompare is the other text; that of the other methods is the locale.
+  // The first argument of localeCompare is the other text; the first argument of the other methods is the locale.
   const at = method === "localeCompare" ? 1 : 0;
   return function (this: unknown, ...args: unknown[]): unknown {
     if (isInside() && args[at] === undefined) refuse(`${type}.${method} without a locale`, compare);
@@ -112,10 +120,10 @@ function trapOfMethod(real: unknown, type: string, method: string): unknown {
 
 const jobTraps = engineTraps(isInside);
 
-/** The last trap of each function, with what it guards. Without a worker around it, each run sets the guards again. */
+/** The most recent trap of each function, with the function that it guards. Outside a worker, each run sets the guards again. */
 const made = new Map<string, { readonly real: unknown; readonly trap: unknown }>();
 
-/** `name` is that of a refusal, and `path` that under which a node takes the call. */
+/** `name` is the name that a refusal reports, and `path` is the name under which a node handles the call. */
 function trapOf(real: unknown, name: string, path = name.replace("node:", "")): unknown {
   if (typeof real !== "function") return real;
   const known = made.get(`${name} ${path}`);
@@ -143,12 +151,13 @@ function trapOfDate(RealDate: DateConstructor): unknown {
   return new Proxy(RealDate, {
     apply: (target) => (isInside() ? new target(now()).toString() : target()),
     construct: (target, args, self) => {
-      // A date made of one given number is plain arithmetic. Without arguments it reads the clock, with several the time zone.
+      // A date made of one given number is plain arithmetic. Without arguments the constructor reads the clock, and with several
+      // arguments it reads the time zone.
       if (args.length > 1 && isInside()) refuse("new Date(year, month, ...)");
       const readsClock = args.length === 0 && (fixed !== undefined || isInside());
       return Reflect.construct(target, readsClock ? [now()] : args, self) as object;
     },
-    // The guarded function: code that stores `Date.now` before the run must not keep the real one.
+    // The guarded function: code that stores `Date.now` before the run must not keep the real function.
     get: (target, key, self) => (key === "now" ? now : (Reflect.get(target, key, self) as unknown)),
   });
 }
@@ -190,7 +199,7 @@ function guardedFunctions(world: Holder): readonly (readonly [holder: unknown, p
     [prototypeOf(world["Storage"]), "Storage.", ["getItem", "setItem", "removeItem", "clear", "key"]],
     [world["process"], "process.", ["nextTick", "hrtime", "uptime"]],
     [world["crypto"], "crypto.", ["randomUUID", "getRandomValues"]],
-    // Its getRandomValues calls that of the global.
+    // The getRandomValues of node:crypto calls the global getRandomValues.
     [crypto, "node:crypto.", ["randomUUID", "randomBytes", "randomInt", "randomFill", "randomFillSync"]],
     [world, "", [...timerFunctions, "queueMicrotask", "fetch"]],
     [timers, "node:", timerFunctions],
@@ -239,7 +248,7 @@ function traps(): Trap[] {
   return found;
 }
 
-/** Whose code is running. A plain variable, as it changes with every event. */
+/** The context of the node whose code is running. It is a plain variable, because it changes with every event. */
 let running: GuardedContext | undefined;
 let findRunning: (() => GuardedContext | undefined) | undefined;
 /** Set while user modules are imported. */
@@ -254,7 +263,10 @@ export function leaveHandler(): void {
   running = undefined;
 }
 
-/** For callbacks that begin without `enterHandler`: while `find` is set, it says whether a node's code is running all the same. */
+/**
+ * For callbacks that begin without `enterHandler`: while `find` is set, it determines whether a node's code is nevertheless
+ * running.
+ */
 export function findRunningWith(find: typeof findRunning): void {
   findRunning = find;
 }
@@ -285,7 +297,10 @@ export function setGuards(): () => void {
 
 let end: (() => void) | undefined;
 
-/** Says that the import of user modules begins or ends. Meanwhile the guarded functions return the same values in every process. */
+/**
+ * Marks the beginning or end of the import of user modules. During the import, the guarded functions return the same values in
+ * every process.
+ */
 export function importing(begins: boolean): void {
   end?.();
   end = undefined;

@@ -1,4 +1,4 @@
-/** The kinds of handlers that a node has, and how reports and crash points name a call of one. */
+/** The kinds of handlers that a node has, and how reports and crash points name a call of a handler. */
 
 export const handlerKind = {
   start: 0,

@@ -6,9 +6,9 @@ import { callingFiles, callingPackage, userSite, writtenFiles } from "./sites.ts
 export interface ImportTimer {
   readonly handle: NodeJS.Timeout;
   readonly site: string | undefined;
-  /** The package that has set it. Undefined if the user's own code has. */
+  /** The package that set the timer. Undefined if the user's own code set it. */
   readonly packageName: string | undefined;
-  /** The source files on the stack when it was set, from the innermost outwards. */
+  /** The source files on the stack when the timer was set, from the innermost outwards. */
   readonly sources: readonly string[];
 }
 
@@ -26,7 +26,7 @@ export function watchTimers(url: string, timers: ImportTimer[]): () => void {
 
 export const isPending = ({ handle }: ImportTimer): boolean => Reflect.get(handle, "_destroyed") !== true;
 
-/** Whether it is `setTimeout(work, 0)`, which only defers a part of the module's start. */
+/** Whether the timer is `setTimeout(work, 0)`, which only defers a part of the module's start. */
 export function isDeferral({ handle }: ImportTimer): boolean {
   return Reflect.get(handle, "_repeat") === null && Reflect.get(handle, "_idleTimeout") <= 1;
 }

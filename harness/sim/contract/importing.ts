@@ -45,7 +45,10 @@ export function createReplacements(): GlobalReplacements {
   };
 }
 
-/** These have a stream of their own, so that calling them changes no other value. Node's functions check the arguments. */
+/**
+ * These functions have a separate random stream, so that calling them changes no other value. Node's functions check the
+ * arguments.
+ */
 function createCryptoReplacements(): GlobalReplacements {
   const next = stream("seedquake", "importing", "node:crypto");
   const fill = (target: unknown, offset?: unknown, size?: unknown): unknown => {
@@ -57,7 +60,10 @@ function createCryptoReplacements(): GlobalReplacements {
     const [min, max] = (range[1] === undefined ? [0, range[0]] : range) as [number, number];
     return min + Math.floor(((next() * 2 ** 20 + (next() >>> 12)) / 2 ** 52) * (max - min));
   };
-  /** `replace` gets Node's result and the arguments. Callbacks run in the order of their calls, and not in that of Node's threads. */
+  /**
+   * `replace` gets Node's result and the arguments. Callbacks run in the order of their calls, and not in the order in which
+   * Node's threads finish.
+   */
   const replacing =
     (replace: (result: unknown, args: unknown[]) => unknown, sync?: Call) =>
     (args: unknown[], real: Call): unknown => {
@@ -74,7 +80,7 @@ function createCryptoReplacements(): GlobalReplacements {
   };
 }
 
-/** A part of an ArrayBuffer or of a view of one. `offset` and `size` count its elements, as in `randomFillSync`. */
+/** A part of an ArrayBuffer or of a view of an ArrayBuffer. `offset` and `size` count its elements, as in `randomFillSync`. */
 export function bytesOf(target: unknown, offset: unknown = 0, size?: unknown): Uint8Array {
   const all = ArrayBuffer.isView(target)
     ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
@@ -103,7 +109,7 @@ export interface DateReading {
 
 const dateReadings: (DateReading & { readonly files: readonly string[] })[] = [];
 
-/** Those that the module at `url` has made since the last call. */
+/** Returns the readings that the module at `url` has made since the last call. */
 export function takeDateReadings(url: string): readonly DateReading[] {
   return dateReadings.splice(0).filter(({ files }) => files.includes(url));
 }

@@ -17,13 +17,13 @@ const zone = /\d.*(?<![a-z])(?:Z|GMT|UTC?|[ECMP][SD]T)(?![a-z])|:.*(?:\+|\s-)\d|
 export function parseInUtc(given: unknown): number {
   const text = String(given);
   const real = RealDate.parse(text);
-  // V8 ignores what stands in parentheses.
+  // V8 ignores text in parentheses.
   const bare = text.replace(/\([^)]*\)?/g, " ");
   if (Number.isNaN(real) || isoDate.test(text) || zone.test(bare)) return real;
   return RealDate.parse(/\dT\d/i.test(bare) ? `${bare}Z` : `${bare} UTC`);
 }
 
-/** The single argument that gives the date which `new Date(...args)` is in UTC. */
+/** Returns a single argument for `new Date` that gives the same date as `new Date(...args)` gives in UTC. */
 export function timeInUtc(args: readonly unknown[]): unknown {
   if (args.length > 1) return RealDate.UTC(...(args as [number]));
   const [given] = args;
@@ -37,7 +37,7 @@ export function timeInUtc(args: readonly unknown[]): unknown {
 const { DateTimeFormat, getCanonicalLocales } = Intl;
 const supported = new Map<string, boolean>();
 
-/** JavaScript falls back on the computer's locale for none, and for an unknown one such as "default". */
+/** JavaScript falls back on the computer's locale if no locale is given, or if the locale is unknown, such as "default". */
 function withFallback(locales: unknown): unknown {
   if (locales === undefined) return usualLocale;
   if (typeof locales !== "string") return [...getCanonicalLocales(locales as string[]), usualLocale];
@@ -100,7 +100,7 @@ function inLocale(holder: object, name: string, at = 0): Replacement {
   return [holder, name, method];
 }
 
-/** The methods that read the real time zone or locale. That of arrays calls these. */
+/** The methods that read the real time zone or locale. `Array.prototype.toLocaleString` calls these methods. */
 const localMethods: readonly Replacement[] = [
   ...dateMethods(),
   inLocale(Number.prototype, "toLocaleString"),
@@ -110,7 +110,7 @@ const localMethods: readonly Replacement[] = [
   inLocale(String.prototype, "localeCompare", 1),
 ];
 
-/** The classes of Intl that take a locale. A build of Node.js may lack some. */
+/** The classes of Intl that take a locale. A build of Node.js may lack some of them. */
 const formatters = Object.getOwnPropertyNames(Intl)
   .map((name) => [name, Reflect.get(Intl, name) as Constructor] as const)
   .filter(([, type]) => "supportedLocalesOf" in type);

@@ -8,7 +8,7 @@ interface Handled {
   readonly atUs: number;
   /** One of `handlerKind`. */
   readonly kind: number;
-  /** What it was called with: the message, the timer's name ... */
+  /** What the handler was called with: the message, the timer's name ... */
   readonly subject: unknown;
 }
 

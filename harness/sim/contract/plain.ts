@@ -18,8 +18,9 @@ const deepest = 64;
 let reached = 0;
 
 /**
- * Caches the hashes of frozen values, such as log entries that are sent repeatedly. The number of their levels is stored above the 32
- * bits of the hash, as a cached value may make an outer one too deep. It has no value with a byte array, so it never changes a result, and is emptied when it is full.
+ * Caches the hashes of frozen values, such as log entries that are sent repeatedly. A value's depth is stored above the 32 bits
+ * of its hash, because a cached value may make an enclosing value too deep. The cache holds no value with a byte array, so it
+ * never changes a result. It is emptied when it is full.
  */
 const seen = new Map<object, number>();
 const maxSeen = 200_000;
@@ -28,7 +29,7 @@ const maxSeen = 200_000;
 let byteArrays = 0;
 let acceptsBytes = true;
 
-/** Whether any data of this run has had a byte array. Until then, none needs to be searched for one. */
+/** Whether any data of this run has contained a byte array. Until then, no data needs to be searched for byte arrays. */
 export const hasHashedBytes = (): boolean => byteArrays > 0;
 
 /** Empties the cache, so that it keeps no value of a finished run in memory. */
@@ -77,7 +78,7 @@ function walk(value: unknown, depth: number): number {
 }
 
 function walkObject(value: object, depth: number): number {
-  // The outermost object is nearly always new, and asking costs as much as hashing a few fields.
+  // The outermost object is nearly always new, and the lookup costs as much as hashing a few fields.
   const frozen = (depth > 0 || Array.isArray(value)) && Object.isFrozen(value);
   if (frozen) {
     const known = seen.get(value);
@@ -135,7 +136,10 @@ function walkInstance(value: object): number {
   return hashBytes(value);
 }
 
-/** Names of fields come again and again, and are found faster than hashed. Each has one place, by its length and its outer letters. */
+/**
+ * Field names recur often, and looking them up is faster than hashing them. Each name has one slot, chosen by its length and its
+ * first and last letters.
+ */
 const names = new Array<string>(2_048).fill("");
 const nameHashes = new Int32Array(names.length).fill(hashText(""));
 
@@ -149,7 +153,7 @@ function hashName(name: string): number {
   return nameHashes[place]!;
 }
 
-/** The hash of one field. Hashes are added up, so each is scattered well: swapping two values must change the sum. */
+/** The hash of one field. Hashes are added up, so each hash must be well scattered: swapping two values must change the sum. */
 function hashField(key: number, value: number): number {
   let h = key ^ Math.imul(value, 0xcc9e2d51);
   h = Math.imul(h ^ (h >>> 15), 0x85ebca6b);
@@ -166,7 +170,7 @@ function instanceOf(value: object): string {
   return name ? `${/^[AEIO]/.test(name) ? "an" : "a"} ${name}` : "an object with a prototype of its own";
 }
 
-/** Like `walk`, for a value inside another. Builds the path only when there is an error. */
+/** Like `walk`, for a value inside another value. Builds the path only when there is an error. */
 function walkChild(value: unknown, depth: number, key: string | number): number {
   try {
     return walk(value, depth + 1);

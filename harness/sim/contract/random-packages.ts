@@ -1,6 +1,7 @@
 /**
- * The packages that have drawn random bytes in a handler. Many keep a pool of them, or the last id, in a variable of their module, which
- * outlives the run. A later run may use that pool without drawing, so the list is kept for the whole thread, as the modules are.
+ * The packages that have generated random bytes in a handler. Many packages keep a pool of random bytes, or the last id, in a
+ * module variable, which outlives the run. A later run may use that pool without generating bytes, so this list is kept for the
+ * life of the thread, as the modules are.
  */
 
 import { callingPackage } from "./sites.ts";

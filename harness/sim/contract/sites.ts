@@ -1,4 +1,7 @@
-/** Finds the line of protocol code behind an effect or an error: "protocols/raft/raft.ts:214". Effects have it only beside a trace. */
+/**
+ * Finds the line of protocol code behind an effect or an error: "protocols/raft/raft.ts:214". Effects record this line only in a
+ * traced run.
+ */
 
 /** The files that a call on ctx passes before it gets here. */
 const onTheWay =
@@ -7,7 +10,10 @@ const simulator = /^node:|\/harness\/sim\/(?!testing\/)(?:[a-z]+\/)?[\w-]+\.[jt]
 
 type Format = NonNullable<typeof Error.prepareStackTrace>;
 
-/** Makes stacks name the sources of a bundle, whoever formats them. Reading a source map takes files, which are not read here. */
+/**
+ * Makes stacks name the sources of a bundle, whoever formats them. The function is injected, because source maps are files and
+ * this module reads no files.
+ */
 let asWritten = (format: Format): Format => format;
 
 export function mapStacks(map: (format: Format) => Format): void {
@@ -24,7 +30,10 @@ const neededDepths: number[] = [];
 
 let finder: (() => string | undefined) | undefined;
 
-/** While apps run, their host knows the line of the user's code behind an effect: between the two lies much of Node's code and its own. */
+/**
+ * While apps run, their host finds the line of the user's code behind an effect, because many frames of Node's code and of the
+ * host's code lie between that line and the effect.
+ */
 export function findSitesWith(find: (() => string | undefined) | undefined): void {
   finder = find;
 }
@@ -67,7 +76,10 @@ const promiseHooks = "node:internal/promise_hooks";
 const contractFile = /\/harness\/protocol\/\w+\.[jt]s$/;
 const knownAwaits = new Map<string, AwaitSite | undefined>();
 
-/** Inside `hook`, which V8 calls for a new promise: the line that waits. Undefined if it is one of the simulator or of `quorum`. */
+/**
+ * Inside `hook`, which V8 calls for a new promise: the line that waits. Undefined if that line is in the simulator or in
+ * `quorum`.
+ */
 export function awaitSite(hook: (...args: never[]) => unknown): AwaitSite | undefined {
   const place = captureStack(hook, 8, (_error, frames) =>
     frames.flatMap((frame) =>
@@ -105,7 +117,10 @@ export function builtinCall(): {
 
 const knownUsers = new Map<string, string | undefined>();
 
-/** The line that has called a standard function such as setTimeout. Behind a package, it is the line of the user's that called that. */
+/**
+ * The line that has called a standard function such as setTimeout. If a package made the call, the result is the user's line that
+ * called the package.
+ */
 export function userSite(): string | undefined {
   const place = captureStack(userSite, deepest, (_error, frames) =>
     frames.map((frame) => `${frame.getFileName()}:${frame.getPosition()}`),
@@ -121,7 +136,7 @@ export function userSite(): string | undefined {
 
 const knownPackages = new Map<string, string | undefined>();
 
-/** The package that has called a standard function. Undefined if the user's own code has. */
+/** The package that has called a standard function. Undefined if the user's own code made the call. */
 export function callingPackage(): string | undefined {
   const place = captureStack(callingPackage, usualDepth, (_error, frames) =>
     frames.map((frame) => `${frame.getFileName()}:${frame.getPosition()}`),
@@ -142,7 +157,10 @@ export function isCalledByNode(): boolean {
 
 const harness = /\/harness\/(?!(?:.*\/)?testing\/|.*\.test\.)|\/dist\/bundle\//;
 
-/** For a function that wraps one of Node's: the nearest line outside Node that has called it. Undefined if that is seedquake's. */
+/**
+ * For a function that wraps a function of Node: the nearest line outside Node that has called the wrapper. Undefined if that line
+ * is in seedquake.
+ */
 export function outsideCaller(): string | undefined {
   const frames = writtenFrames(outsideCaller, usualDepth);
   // The wrapper and its helper come first.
@@ -180,7 +198,7 @@ export function callPath(): readonly string[] {
   return lines;
 }
 
-/** Each frame costs time, and most paths are short. Of a path longer than `deepest` the outer end is missing. */
+/** Each frame costs time, and most paths are short. A path that is longer than `deepest` loses its outermost frames. */
 const usualDepth = 12;
 const deepest = 40;
 const knownPaths = new Map<string, readonly string[]>();
@@ -198,12 +216,12 @@ export function filesOfPaths(): ReadonlyMap<string, string> {
 const builtins =
   /\/harness\/(?:hosts\/(?:common|machine|maelstrom|nodejs|apps|containers|simulated-databases)|worlds)\/(?!testing\/)(?:[a-z]+\/)?(?![\w-]+\.test\.)[\w-]+\.[jt]s$/;
 
-/** For errors whose own stack has no line of the user's: the stack of the call that has led to each. */
+/** For errors whose stack has no line of the user's code: the stack of the call that led to each error. */
 export const earlierStacks = new WeakMap<Error, { readonly stack?: unknown }>();
 
 export const stackOf = (error: Error): string => String((earlierStacks.get(error) ?? error).stack);
 
-/** The first line of an error's stack that is neither in the simulator nor, if there is another one, in a package. */
+/** The first line of an error's stack that is not in the simulator. A line outside packages is preferred. */
 export function siteOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const isOurs = (file: string): boolean => simulator.test(file) || builtins.test(file) || contractFile.test(file);
@@ -250,7 +268,7 @@ function rawPath(_error: Error, frames: readonly NodeJS.CallSite[]): string {
   for (const frame of frames) {
     const file = frame.getFileName() ?? "";
     const isOurs = writtenIn(frame, file).isSimulator;
-    // First come the frames of ctx, last those that called the handler; neither belongs to the path.
+    // The frames of ctx come first, and the frames that called the handler come last. Neither belongs to the path.
     if (isOurs && inside) return text + ended;
     inside ||= !isOurs;
     text += `${file}:${frame.getPosition()} `;
@@ -302,8 +320,8 @@ function withoutDecoration(name: string): string {
 }
 
 /**
- * The same on every machine: the path from protocols/ or harness/ on, that of a dependency from its node_modules/ on, and for user files
- * the folder and the name.
+ * Formats a frame in the same way on every machine. The path starts at protocols/ or harness/, or at node_modules/ for a
+ * dependency. For a user's file it consists of the folder and the name.
  */
 export function formatLine({ file, line }: Frame): string {
   const inDependency = /^(?:.*\/)?(node_modules\/.+)$/.exec(file)?.[1];
@@ -311,7 +329,7 @@ export function formatLine({ file, line }: Frame): string {
   return `${isOwn ? shortName(file) : inDependency}:${line}`;
 }
 
-/** Saved mutations name their lines by it, also those of a dependency. */
+/** Saved mutations identify their lines by this name, including the lines of a dependency. */
 function shortName(file: string): string {
   return /(?:^|\/)((?:protocols|harness)\/.+)$/.exec(file)?.[1] ?? file.split("/").slice(-2).join("/");
 }

@@ -15,7 +15,7 @@ export const temporal = Reflect.get(globalThis, "Temporal") as Temporal | undefi
 
 const zoned = (ms: number, zone: unknown = "UTC"): Zoned => temporal!.Instant.fromEpochMilliseconds(ms).toZonedDateTimeISO(zone);
 
-/** By the names of its functions. `now` returns the time in ms. */
+/** The implementations, by the name of the function in `Temporal.Now`. `now` returns the time in ms. */
 export const temporalNow: Readonly<Record<string, (now: () => number, zone: unknown) => unknown>> = {
   instant: (now) => temporal!.Instant.fromEpochMilliseconds(now()),
   timeZoneId: () => "UTC",

@@ -20,7 +20,7 @@ export function describeOwnError(node: string, error: unknown): string {
 }
 
 export interface ContractViolation {
-  /** Set if a program has itself found this invariant violated, and not the contract. */
+  /** Set if a program has itself reported this invariant as violated. The violation is then not a breach of the contract. */
   readonly invariant?: string;
   /** The check of the contract. Default: "contract". */
   readonly check?: string | undefined;
@@ -35,8 +35,8 @@ export interface ContractViolation {
 const frozen = /read only property|not extensible|Cannot delete property|Cannot add property|Cannot redefine property/;
 
 /**
- * `handler`: the label of the one that threw. `isProcess`: the node is a hosted program, whose author knows nothing of handlers.
- * `otherSite`: the line to name if the error's stack has none.
+ * `handler`: the label of the handler that threw. `isProcess`: the node is a hosted program, whose author knows nothing of
+ * handlers. `otherSite`: the line to name if the error's stack has no suitable line.
  */
 export function violationFromError(
   node: string,
@@ -48,7 +48,7 @@ export function violationFromError(
   const site = siteOf(error) ?? otherSite;
   const where = site === undefined ? {} : { where: site };
   const text = error instanceof Error ? error.message : String(error);
-  // The timer of an app has no name, which leaves a space behind its kind.
+  // The timer of an app has no name, which leaves a space after the handler's kind.
   const place = handler.trimEnd();
   if (error instanceof AmbientError) {
     const { source, instead } = error;
@@ -73,7 +73,7 @@ export function violationFromError(
   };
 }
 
-/** Why a run has no verdict after `error` was thrown into a handler, and did not come out of it. */
+/** Why a run has no verdict after `error` was thrown into a handler, and the handler caught it. */
 export function describeCaughtRefusal(node: string, handler: string, error: AmbientError): string {
   const site = userSite();
   return `${node} caught the error of a refused call${site === undefined ? "" : ` at ${site}`}, in ${handler}, so the code behind it was not tested: ${error.message}`;

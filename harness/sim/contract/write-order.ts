@@ -9,30 +9,37 @@ export type DiskModelName = "strict" | "ext4";
 interface WriteOrder {
   /** A second record that changes atomically with the first. */
   readonly also?: { readonly name: string; readonly value: unknown; readonly summary?: unknown };
-  /** Further names. If this write is durable, so is every earlier write under or ordered with one of them, and under its own name. */
+  /**
+   * Further names. If this write is durable, so is every earlier write that is under one of these names or this write's own name,
+   * or is ordered with such a name.
+   */
   readonly orderedWith?: readonly string[] | undefined;
 }
 
 /** When a file system made a write. */
 interface Stamp {
-  /** Counts its writes since the machine was switched on. */
+  /** Counts the file system's writes since the machine was switched on. */
   readonly sequence: number;
-  /** When the write took effect, in µs. A pause may come between that and the call. */
+  /** When the write took effect, in µs. A pause may come between the call and that time. */
   appliedUs: number;
-  /** The rest is only for a trace: the number of the write's record, and the fields of the same names in that. */
+  /**
+   * The remaining fields are only for a trace: the number of the write's trace record, and that record's fields of the same
+   * names.
+   */
   record?: number;
   readonly path?: string | undefined;
   readonly change?: NameChange;
 }
 
 /**
- * Chooses the unsynced writes that a sync makes durable. `own`: those under its name. `related`: also those that have a `WriteOrder`, and
- * all under the names in it. Both are in the order in which they were made.
+ * Chooses the unsynced writes that a sync makes durable. `own` has the writes under the sync's name. `related` also returns the
+ * writes that have a `WriteOrder`, and all writes under the names in that `WriteOrder`. Both lists are in the order in which the
+ * writes were made.
  */
 export type Cover = (own: readonly DiskWrite[], related: () => readonly DiskWrite[]) => ReadonlySet<DiskWrite>;
 
 /** A write to a disk. */
-export type DiskWrite = WriteOrder & { readonly stamp?: Stamp } & ( // The trace has the `summary` in the place of a large value.
+export type DiskWrite = WriteOrder & { readonly stamp?: Stamp } & ( // The trace has the `summary` in place of a large value.
     | { readonly kind: "write"; readonly name: string; readonly value: unknown; readonly summary?: unknown }
     | { readonly kind: "append"; readonly name: string; readonly index: number; readonly value: unknown }
     | { readonly kind: "truncate"; readonly name: string; readonly length: number }
@@ -50,8 +57,8 @@ export function namesOf({ name, also, orderedWith = [] }: DiskWrite): string[] {
 }
 
 /**
- * The chosen writes, and all that must be durable if they are. `writes` are in the order in which they were made. For example, if a file
- * is created in a/ and another one moves from a/ to b/, a sync of b/ covers both.
+ * The chosen writes, and all writes that must be durable if the chosen writes are. `writes` are in the order in which they were
+ * made. For example, if a file is created in a/ and another file moves from a/ to b/, a sync of b/ covers both.
  */
 export function withPredecessors(
   writes: readonly DiskWrite[],

@@ -1,6 +1,7 @@
 /**
- * Checks of the simulator's own invariants. An assertion is for a bug in seedquake: whatever a scenario or a program can get wrong is checked
- * or rounded before it reaches one. Its text is a constant, so an assertion that holds costs only its comparison.
+ * Checks of the simulator's own invariants. An assertion is for a bug in seedquake: whatever a scenario or a program can get
+ * wrong is checked or rounded before it reaches an assertion. An assertion's text is a constant, so an assertion that holds costs
+ * only its comparison.
  */
 
 /** An invariant of seedquake itself does not hold. It is never reported as a violation by the system under test. */

@@ -1,7 +1,9 @@
 /**
- * Random numbers as hashes: each value is a hash of the seed and of what it is for. So removing one event does not change the values of others, as it would with one shared stream.
+ * Random numbers as hashes: each value is a hash of the seed and of what it is for. So removing one event does not change the
+ * values of other events, as it would with one shared stream.
  *
- * The root comes from seedrandom (tychei), seeded with a sha256 of the whole name, because raw and consecutive seeds correlate. All other values are integer mixes (the steps and the finalizer of murmur3), which are the same on every machine.
+ * The root comes from seedrandom (tychei), seeded with a sha256 of the whole name, because raw and consecutive seeds correlate.
+ * All other values are integer mixes (the steps and the finalizer of murmur3), which are the same on every machine.
  */
 
 import { sha256 } from "@noble/hashes/sha2.js";
@@ -66,12 +68,12 @@ export function roots(seed: number): Roots {
   return { plan: root, network, nodes, disks, faults };
 }
 
-/** Uniform in 0..n-1 from one unsigned 32-bit generate, with a bias of at most n / 2^32. */
+/** Uniform in 0..n-1 from one unsigned 32-bit random number, with a bias of at most n / 2^32. */
 export function below(random: number, n: number): number {
   return Math.floor((random * n) / 4294967296);
 }
 
-/** The roots that random numbers are made from at present. A run may replace them on its way. */
+/** The roots that random numbers are made from at present. A run may replace them while it is in progress. */
 export interface CurrentRoots {
   roots: Roots;
 }

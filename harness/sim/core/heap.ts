@@ -14,7 +14,7 @@ export class Heap<T> {
     return this.count;
   }
 
-  /** The time of the first event; Infinity without one. */
+  /** The time of the first event; Infinity if the heap is empty. */
   get firstTime(): number {
     return this.count === 0 ? Number.POSITIVE_INFINITY : this.times[0]!;
   }

@@ -1,9 +1,9 @@
 /**
  * Virtual time: takes events from the queue in order, and hands each to the part that scheduled it.
  *
- * No fault acts on the loop itself. Time is a whole number of microseconds and never goes back, events of the same time are handled in the
- * order of their sequence numbers, and no event is handled after the run has been closed. The times of `call` and `runUntil` may come from a
- * user's fault or plan, so those two round up. Everything else is asserted.
+ * No fault acts on the loop itself. Time is a whole number of microseconds and never goes back, events of the same time are
+ * handled in the order of their sequence numbers, and no event is handled after the run has been closed. The times of `call` and
+ * `runUntil` may come from a user's fault or plan, so those two methods round up. Everything else is asserted.
  */
 
 import type { Budgets, Stop } from "../model/budgets.ts";
@@ -24,7 +24,7 @@ export class EventLoop {
   readonly queue = new EventQueue<ScheduledEvent>();
   private order = 0;
   private isClosed = false;
-  /** Counts the calls of `dropCalls`. An action has it in the place of a hash. */
+  /** Counts the calls of `dropCalls`. An action's event stores this count in its `hash` field. */
   private callGeneration = 0;
   private readonly handlers: ((event: ScheduledEvent) => void)[] = [];
 
@@ -41,7 +41,7 @@ export class EventLoop {
     });
   }
 
-  /** Says who handles events of this kind. */
+  /** Registers the handler for events of this kind. */
   on(kind: number, handle: (event: ScheduledEvent) => void): void {
     this.handlers[kind] = handle;
   }
@@ -60,7 +60,7 @@ export class EventLoop {
     this.queue.push(timeUs, order, event);
   }
 
-  /** Schedules an action as an event of its own. */
+  /** Schedules an action as a separate event. */
   call(atUs: number, action: () => void): void {
     this.push(Math.max(Math.ceil(atUs), this.nowUs), {
       kind: eventKind.call,

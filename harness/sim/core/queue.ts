@@ -12,7 +12,7 @@ const maxListEvents = 16;
  */
 export class EventQueue<T> {
   private readonly later = new Heap<T>();
-  /** Events that are earlier than all of the heap. The first of them stands last. */
+  /** The events that are earlier than every event in the heap. The earliest event is stored last. */
   private readonly times = new Float64Array(maxListEvents);
   private readonly orders = new Float64Array(maxListEvents);
   private readonly items = new Array<T | undefined>(maxListEvents).fill(undefined);
@@ -22,7 +22,7 @@ export class EventQueue<T> {
     return this.soon + this.later.size;
   }
 
-  /** The time of the first event; Infinity without one. */
+  /** The time of the first event; Infinity if the queue is empty. */
   get firstTime(): number {
     return this.soon === 0 ? this.later.firstTime : this.times[this.soon - 1]!;
   }
