@@ -1,10 +1,13 @@
-/** Passes what happens in a cluster to those who listen for a while, such as the driver of a run. Listeners do not replace each other. */
+/** Passes what happens in a cluster to temporary listeners, such as the driver of a run. Listeners do not replace each other. */
 
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation } from "./clients/operations.ts";
 import type { ClusterParts } from "./parts.ts";
 
-/** Each method may take notes, and may call `finish` of the cluster. Only `onReturn` may act on the cluster in other ways. */
+/**
+ * Each method may record what it sees, and may call `finish` of the cluster. Only `onReturn` may act on the cluster in other
+ * ways.
+ */
 export interface ClusterListener {
   /** An operation has returned. This is called outside any handler. */
   onReturn?(operation: ClientOperation): void;

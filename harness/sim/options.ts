@@ -19,7 +19,7 @@ import type { Exporter } from "./trace/recorder.ts";
 export interface MonitorOptions {
   readonly id: NodeId;
   create(ctx: Context): Node;
-  /** For protocols: keeps the metrics of each node, and responds to the monitor's messages in the place of the node's own code. */
+  /** For protocols: keeps the metrics of each node, and responds to the monitor's messages instead of the node's own code. */
   readonly exporter?: Exporter;
 }
 
@@ -31,9 +31,12 @@ export interface LocalRequests {
 
 export interface ClusterOptions {
   readonly monitoring?: MonitorOptions | undefined;
-  /** A further such node for seedquake's own requests. No fault is aimed at it, and neither the trace nor the count of messages has its traffic. */
+  /**
+   * A further node that is neither server nor client, for seedquake's own requests. No fault is aimed at it, and neither the
+   * trace nor the count of messages includes its traffic.
+   */
   readonly hiddenClient?: MonitorOptions | undefined;
-  /** The disk model of all machines. Default: each machine's own. */
+  /** The disk model of all machines. Default: each machine's default model. */
   readonly diskModel?: DiskModelName | undefined;
   /** See `MachineContext`. Default: `defaultEpochMs`. */
   readonly epochMs?: number | undefined;
@@ -45,8 +48,9 @@ export interface ClusterOptions {
   /** How the default client behaves. */
   readonly policy: ClientPolicy;
   /**
-   * Given if the requests of clients are local, like those of a person at a device. They and their responses then travel no link, and are never
-   * retried or redirected. A request fails without being delivered unless its server `isAvailable`.
+   * Given if the requests of clients are local, like the actions of a person at a device. The requests and their responses then
+   * travel over no link, and are never retried or redirected. A request fails without being delivered unless its server
+   * `isAvailable`.
    */
   readonly localRequests?: LocalRequests | undefined;
   /** The profile of a server that is a tab of a browser. */
@@ -68,15 +72,17 @@ export interface ClusterOptions {
   readonly selectors: Readonly<Record<string, Selector>>;
   readonly goals: readonly string[];
   readonly budgets?: Budgets;
-  /** How much durable state faults may destroy, unless a fault goes beyond it; default: any. */
+  /** How much durable state faults may destroy, unless a fault sets `beyond`. Default: no limit. */
   readonly tolerance?: Tolerance;
   /** Given if an operator adds and removes servers. */
   readonly operator?: MembershipOptions | undefined;
   /** Whether to keep a trace. */
   readonly trace?: boolean;
-  /** Whether the trace names the line of source behind each effect, which is most of its cost. Default: true. */
+  /**
+   * Whether the trace names the line of source behind each effect, which accounts for most of the trace's cost. Default: true.
+   */
   readonly sites?: boolean;
-  /** Whether to keep, beside a trace, what nodes report through `inspect()` after each handler. Default: true. */
+  /** Whether a traced run keeps what nodes report through `inspect()` after each handler. Default: true. */
   readonly states?: boolean;
   /** Called after each handler, before its effects are applied. */
   readonly observer?: Observer;
@@ -90,6 +96,6 @@ export interface ClusterOptions {
   readonly beat?: (event: number, node: number, atUs: number) => void;
   /** When the first fault may begin. Until then nothing excuses a process that exits with an error. */
   readonly firstFaultUs?: () => number;
-  /** When a fault last began or ended, in µs. Undefined while one is active. */
+  /** When a fault last began or ended, in µs. Undefined while a fault is active. */
   readonly calmSinceUs?: () => number | undefined;
 }

@@ -74,7 +74,7 @@ export interface ClusterParts {
   readonly operator: Operator | undefined;
 }
 
-/** Creates the parts from the bottom up. Where a lower part calls a higher one, it is given a callback. */
+/** Creates the parts from the bottom up. Where a lower part calls a higher part, the lower part is given a callback. */
 export function createParts(options: ClusterOptions): ClusterParts {
   const { servers, mutation, survey, observer, beat, staleWrites } = options;
   const random = { roots: options.roots };

@@ -1,4 +1,4 @@
-/** Keeps membership changes and permanent faults, taken together, within what the protocol states that it tolerates. */
+/** Keeps membership changes and permanent faults, taken together, within what the protocol declares that it tolerates. */
 
 import type { NodeId, Tolerance } from "../../protocol.ts";
 import type { FaultId } from "../model/fault-target.ts";
@@ -9,7 +9,7 @@ export interface MembershipOptions {
   readonly role: string;
   /** Whether clients perform the requests. Otherwise the servers get them as orders. */
   readonly isThroughClients?: boolean;
-  /** The fewest and the most members. */
+  /** The minimum and the maximum number of members. */
   readonly min: number;
   readonly max: number;
   tolerates(members: number): Tolerance;
@@ -28,7 +28,7 @@ export class MembershipLimits {
   private readonly options: MembershipOptions;
   private readonly initialSize: number;
   private readonly damage: Damage;
-  /** Servers that stay away for good. */
+  /** Servers that stay unavailable permanently. */
   private readonly gone = new Set<NodeId>();
 
   constructor(options: MembershipOptions, initialSize: number, damage: Damage) {
@@ -56,12 +56,15 @@ export class MembershipLimits {
     );
   }
 
-  /** Whether the open changes may be unable to end. One that waits for a lost server also blocks the others. */
+  /** Whether the open changes may be unable to end. A change that waits for a lost server also blocks the other changes. */
   excusesOpenChanges(roster: Roster): boolean {
     return !this.allows(roster) || roster.undecided.some((server) => this.gone.has(server) || this.damage.hasLostState(server));
   }
 
-  /** Records that the server stays away for good. Returns false instead if the members could not do without it, unless `beyond` is set. */
+  /**
+   * Records that the server stays unavailable permanently. Returns false instead if the members could not work without that
+   * server, unless `beyond` is set.
+   */
   tryToLose(server: NodeId, roster: Roster, beyond: boolean): boolean {
     if (!beyond && !roster.survives(new Set(this.gone).add(server), this.options.survivesWithout)) return false;
     this.gone.add(server);

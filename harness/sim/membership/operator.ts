@@ -21,25 +21,25 @@ import type { Monitors } from "../trace/monitors.ts";
 import type { MembershipLimits } from "./limits.ts";
 import { Roster } from "./roster.ts";
 
-/** After a refusal the operator waits this long and asks again, in microseconds. A new leader often refuses only for a moment. */
+/** After a refusal the operator waits this long and retries, in microseconds. A new leader often refuses only for a moment. */
 const backoffsUs = [2_000, 8_000, 30_000, 100_000];
-/** How many redirects in a row are followed at once. */
+/** How many redirects in a row are followed immediately. */
 const maxHops = 3;
-/** One first request in so many goes to a random member instead of the leader. */
+/** One in this many first requests goes to a random member instead of the leader. */
 const randomMemberEvery = 4;
-/** A change that waits for another one follows it by up to this time, in microseconds. */
+/** A change that waits for another change begins up to this long after the other change, in microseconds. */
 const maxOverlapDelayUs = 20_000;
 
 /** One change, which may take several requests. */
 interface Change {
   readonly by: FaultId;
   readonly op: MembershipChange;
-  /** The server's standing before the change, to which a refusal returns it. */
+  /** The server's standing before the change. A refusal restores this standing. */
   readonly from: Standing;
   readonly onAccepted: (() => void) | undefined;
-  /** Additions of its server that were requested while it was being removed. */
+  /** Additions of the change's server that were requested while the server was being removed. */
   readonly waiting: (() => void)[];
-  /** Whether a request is repeated after a timeout before the heal. */
+  /** Whether a request is retried after a timeout before the heal. */
   readonly retriesOnTimeout: boolean;
   /** See `receiver` of ChangeOrder. */
   readonly receiver: NodeId | undefined;
@@ -50,7 +50,7 @@ interface Change {
   refusals: number;
   hops: number;
   overlapsFault: boolean;
-  /** Identifies the retry that is scheduled. Scheduling another one cancels it. */
+  /** Identifies the retry that is scheduled. Scheduling another retry cancels this retry. */
   retry: number;
 }
 
@@ -66,7 +66,7 @@ interface Dependencies {
   readonly timeoutUs: number;
   /** Whether a fault is neither a membership change nor something that the normal network does. */
   readonly isDisruptive: (id: FaultId) => boolean;
-  /** Starts the process of a removed server again, if that has exited. */
+  /** Starts the process of a removed server again, if the process has exited. */
   readonly restart: (node: SimNode) => void;
   readonly deliver: (node: SimNode, order: Order) => void;
 }
@@ -77,7 +77,7 @@ export class Operator implements MembershipTarget, RosterView {
   private readonly changes: Change[] = [];
   private readonly byRequest = new Map<string, Change>();
   private readonly waiting: Record<Occasion, (() => void)[]> = { election: [], change: [] };
-  /** Removed servers that clients still ask. Like real clients, they learn of a removal late. */
+  /** Removed servers that clients still send requests to. Like real clients, the simulated clients learn of a removal late. */
   private readonly stillListed = new Set<NodeId>();
   /** The servers to shut down after their removal, each with the fault that removed it. */
   readonly toShutDown = new Map<NodeId, FaultId>();
@@ -128,7 +128,7 @@ export class Operator implements MembershipTarget, RosterView {
     };
   }
 
-  /** The faults that requested changes, of which none was accepted, unless a refusal is what they test. */
+  /** The faults that requested changes but had none of their changes accepted. Faults that test a refusal are excluded. */
   get unacceptedFaults(): readonly FaultId[] {
     const accepted = new Set(this.changes.flatMap(({ by, outcome }) => (outcome === "accepted" ? by : [])));
     return this.changes.flatMap(({ by, receiver }) => (accepted.has(by) || receiver !== undefined ? [] : by));
@@ -151,7 +151,7 @@ export class Operator implements MembershipTarget, RosterView {
     }
   }
 
-  /** If the server may rejoin and its removal is still open, the addition follows as soon as that is accepted. */
+  /** If the server may rejoin and its removal is still open, the addition follows as soon as the removal is accepted. */
   private add(by: FaultId, server: NodeId, retry: boolean, mayRejoin: boolean): void {
     const standing = this.roster.standingOf(server);
     if (standing === "spare") {
@@ -170,7 +170,7 @@ export class Operator implements MembershipTarget, RosterView {
     this.waiting[occasion].push(action);
   }
 
-  /** Called for each message that is sent, which is the first thing that a new leader does. */
+  /** Called for each message that is sent, because sending a message is the first thing that a new leader does. */
   private checkLeader(): void {
     const leader = this.deps.monitors.select("leader");
     if (leader === undefined || leader === this.leader) return;
@@ -221,7 +221,7 @@ export class Operator implements MembershipTarget, RosterView {
     else if (this.isHealed) this.startOver(backoffsUs.at(-1)!, change);
   }
 
-  /** No change begins after the heal. Those that are open are requested again at once, to learn their outcome. */
+  /** No change begins after the heal. Open changes are requested again immediately, to learn their outcome. */
   heal(): void {
     this.isHealed = true;
     if (this.changes.length > 0) this.publish();
@@ -296,7 +296,7 @@ export class Operator implements MembershipTarget, RosterView {
     if (change.retriesOnTimeout || this.isHealed) this.startOver(this.deps.timeoutUs, change);
   }
 
-  /** Mostly the leader. The selector may be wrong, so every other retry goes to a random server that may be a member. */
+  /** Usually chooses the leader. The selector may be wrong, so every other retry goes to a random server that may be a member. */
   private chooseReceiver(change: Change): NodeId | undefined {
     if (change.receiver !== undefined && !this.isHealed) return change.receiver;
     const isFirst = change.requests === 0;
@@ -356,7 +356,10 @@ export class Operator implements MembershipTarget, RosterView {
     monitors.members([...ofOtherRoles, ...this.members], this.roster.undecided);
   }
 
-  /** Tells clients whom to ask. After the heal they must get responses, so they ask only servers that are certainly members. */
+  /**
+   * Tells clients which servers to use. After the heal, clients must get responses, so they use only servers that are certainly
+   * members.
+   */
   private publish(): void {
     const { roster } = this;
     const listed = this.isHealed ? roster.members : [...new Set([...roster.all("member", "leaving"), ...this.stillListed])];

@@ -5,7 +5,7 @@ import type { Standing } from "../model/membership.ts";
 
 /** An immutable value, so that a change can be checked against the limits before it is made. */
 export class Roster {
-  /** The servers that are certainly members. Only these must serve clients and pass the final checks. */
+  /** The servers that are certainly members. Only these servers must serve clients and pass the final checks. */
   readonly members: readonly NodeId[];
   private readonly standings: ReadonlyMap<NodeId, Standing>;
 
@@ -37,11 +37,11 @@ export class Roster {
     return new Roster(new Map(this.standings).set(server, standing));
   }
 
-  /** Whether the cluster can do without the `lost` servers, however the open changes end. `limit` takes a number of members. */
+  /** Whether the cluster can work without the `lost` servers, however the open changes end. `limit` takes a number of members. */
   survives(lost: ReadonlySet<NodeId>, limit: (members: number) => number): boolean {
     const lostMembers = this.members.filter((server) => lost.has(server)).length;
     const lostUndecided = this.undecided.filter((server) => lost.has(server)).length;
-    // A healthy server only helps, so the worst outcomes include none of those whose change is open.
+    // A healthy server only helps, so in the worst outcomes no healthy server with an open change is a member.
     for (let included = 0; included <= lostUndecided; included++)
       if (lostMembers + included > limit(this.members.length + included)) return false;
     return true;

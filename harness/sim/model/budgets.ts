@@ -2,10 +2,10 @@
 
 import type { ViolationData } from "../../protocol.ts";
 
-/** Counted bounds on a run; never milliseconds. */
+/** The limits of a run. They are counts, and never times. */
 export interface Budgets {
   readonly events: number;
-  /** Messages and timers under way at once. */
+  /** The number of messages and timers that may be pending at the same time. */
   readonly pending: number;
   /** Effects of one handler. */
   readonly effects: number;
@@ -19,7 +19,7 @@ export const usualWorkOfEvent = 100;
 /** How many of the lines that a node printed last are reported when it fails, and how many characters of each. */
 export const lastLines = { count: 5, length: 300 } as const;
 
-/** What ended a run before its time. */
+/** What ended a run early. */
 export interface Stop {
   readonly family: "invariant" | "contract" | "budget";
   readonly check: string;
@@ -28,6 +28,6 @@ export interface Stop {
   readonly code?: string | undefined;
   readonly data?: ViolationData | undefined;
   readonly atUs: number;
-  /** Of an error: the line of protocol code that it came from. */
+  /** For an error: the line of protocol code that threw it. */
   readonly where?: string;
 }

@@ -3,9 +3,9 @@
 /** From `atUs` until the next entry. */
 export interface ClockError {
   readonly atUs: number;
-  /** All that the clocks of all nodes have gained or lost so far. A gain and a loss do not cancel out. */
+  /** The total time that the clocks of all nodes have gained or lost so far. A gain and a loss do not cancel out. */
   readonly totalUs: number;
-  /** How fast that grows, in parts per million. */
+  /** How fast `totalUs` grows, in parts per million. */
   readonly ppm: number;
 }
 

@@ -1,21 +1,21 @@
 /** The contents of messages and writes, as a trace keeps them so that a story can search and show them. */
 
 export interface Content {
-  /** If `isBinary`, it has one character for each byte. Empty for a deletion. */
+  /** With `isBinary`, the text has one character for each byte. Empty for a deletion. */
   readonly text: string;
-  /** It has bytes that are no text, so a value may be in it without being visible. */
+  /** Set if the content has bytes that are not text, so that it may contain a value that is not visible. */
   readonly isBinary?: true;
-  /** Only its beginning is kept. */
+  /** Set if only the beginning of the content is kept. */
   readonly isCut?: true;
   /** For a binary message: its length in bytes. `text` may be cut or masked. */
   readonly size?: number;
   /** The kind of message: "POST /notes", "op". */
   readonly name?: string;
-  /** What the glue's `decodeMessage` has returned for it. */
+  /** What the glue's `decodeMessage` has returned for the message. */
   readonly decoded?: unknown;
-  /** Why that function has returned nothing. */
+  /** Why `decodeMessage` has returned nothing. */
   readonly problem?: string;
-  /** For a write: what it replaces, from the outside inwards, such as a database, a store and a key. */
+  /** For a write: what the write replaces, from the outside inwards, such as a database, a store and a key. */
   readonly place?: readonly string[];
 }
 
@@ -43,7 +43,7 @@ export function cloneContent(value: unknown): Content {
   try {
     return textContent(JSON.stringify(value, replace) ?? "", isBinary);
   } catch {
-    // It has a cycle.
+    // The value has a cycle.
     return { text: "...", isCut: true };
   }
 }

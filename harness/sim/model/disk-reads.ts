@@ -1,4 +1,4 @@
-/** What the nodes of a protocol find on their disks after a restart. It is kept beside a trace. */
+/** What the nodes of a protocol find on their disks after a restart. It is recorded only in a traced run. */
 
 import type { NodeId } from "../../protocol.ts";
 

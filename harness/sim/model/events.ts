@@ -32,7 +32,7 @@ export interface ScheduledEvent {
   /** deliver: the message; timer: the Timer; resume: the effects that are left; call: the action; others: see where they are scheduled. */
   readonly subject: unknown;
   readonly hash: number;
-  /** The trace record that led to this event, 0 without one. */
+  /** The trace record that led to this event, or 0 if there is none. */
   readonly cause: number;
 }
 

@@ -23,7 +23,7 @@ export type Latency =
   | { readonly kind: "uniform"; readonly minUs: number; readonly maxUs: number }
   /** minUs plus an exponential delay of the given mean. */
   | { readonly kind: "exponential"; readonly minUs: number; readonly meanUs: number }
-  /** minUs plus a Pareto delay of shape 2, with the median medianUs for the whole, and never more than maxUs. */
+  /** minUs plus a Pareto delay of shape 2, so that the total has the median medianUs and never exceeds maxUs. */
   | { readonly kind: "heavy-tail"; readonly minUs: number; readonly medianUs: number; readonly maxUs: number };
 
 /** The usual behaviour of a link, without faults. Shares are in parts per million. */
@@ -47,36 +47,45 @@ export interface LinkChange {
   /** In addition to the loss of the network. */
   readonly lossPpm?: number;
   readonly duplicatePpm?: number;
-  /** From which end of its range a delay is generated. If several faults set it, the last one counts. */
+  /** From which end of its range a delay is generated. If several faults set it, the last fault decides. */
   readonly toward?: Toward;
   /** How many copies a duplicated message has, and how much later they arrive. Default: one copy, with an ordinary delay. */
   readonly copies?: { readonly count: number; readonly lateUs: number };
   /** This share of the messages is delayed by `extraUs`. */
   readonly slowLane?: { readonly ppm: number; readonly extraUs: number };
-  /** The link carries `perSecond` messages a second. Others wait in a queue; when it holds `queue` messages, more are lost. */
+  /**
+   * The link carries `perSecond` messages a second. Further messages wait in a queue; when the queue holds `queue` messages, more
+   * are lost.
+   */
   readonly rate?: { readonly perSecond: number; readonly queue?: number };
 }
 
 /** Keeps messages at the end of a link. */
 export type LinkGate =
-  /** No message gets through. At most `keeps` are kept, the others are dropped. */
+  /** No message gets through. At most `keeps` messages are kept, and the rest are dropped. */
   | { readonly kind: "jam"; readonly keeps: number; readonly drops: "oldest" | "newest" | "any" }
-  /** Messages wait until there are `count` of them, or the first has waited for `withinUs`. Then all arrive in a random order. `types`: only these wait. */
+  /**
+   * Messages wait until there are `count` of them, or the first has waited for `withinUs`. Then all arrive in a random order.
+   * `types`: only messages of these types wait.
+   */
   | { readonly kind: "shuffle"; readonly count: number; readonly withinUs: number; readonly types?: readonly string[] };
 
-/** How a byzantine server lies. `field` is the field of its messages that is changed; default: a random one. */
+/** How a byzantine server lies. `field` is the field of its messages that is changed; default: a random field. */
 export type Lie =
-  /** A message that goes to several servers is changed for these. */
+  /** A message that goes to several servers is changed for the servers in `to`. */
   | { readonly kind: "equivocate"; readonly to: readonly NodeId[]; readonly field?: string }
-  /** This share of its messages has a field changed. */
+  /** This share of the server's messages has a field changed. */
   | { readonly kind: "corrupt"; readonly ppm: number; readonly field?: string }
-  /** This share of its messages is sent again after `afterUs`. */
+  /** This share of the server's messages is sent again after `afterUs`. */
   | { readonly kind: "replay"; readonly ppm: number; readonly afterUs: number };
 
-/** Which ends learn at once that a fault closed their connection; "one": the first. The others learn it from their keep-alive. */
+/**
+ * Which ends learn immediately that a fault closed their connection; "one" means the first end. The remaining ends learn it from
+ * their keep-alive.
+ */
 export type Heard = "both" | "one" | "none";
 
-/** In which handler a crash between effects falls: the next one of the node that writes to disk, sends, or has two effects. */
+/** In which handler a crash between effects falls: the node's next handler that writes to disk, sends, or has two effects. */
 export type CutCondition = "persists" | "sends" | "two-effects";
 
 /** The exact place of a crash inside a handler. */
@@ -97,16 +106,25 @@ export type ActionPlace = {
 };
 
 /**
- * For a node that is a machine of an app: only the process on it dies or starts. The machine stays up, its disk keeps every write, and it
- * learns of it by the orders "kill" and "start". Of a node with several containers only one dies: its main one, the one that is named, or
- * with "any" one that the seed chooses.
+ * For a node that is a machine of an app: only the process on the machine dies or starts. The machine stays up, its disk keeps
+ * every write, and the orders "kill" and "start" notify it. If the node has several containers, only one container dies: the main
+ * container, the named container, or with "any" a container that the seed chooses.
  */
 export type ProcessOnly = "process" | { readonly container: string };
 
 /**
- * What is wrong with a disk while a fault lasts. unreadable: reads fail. full: writes fail. unsyncable: syncs of an app fail. slow: a sync takes longer. lies: a sync has
- * no effect. tears: a crash tears the last unsynced write, even one to a record. `beyond`: also when that destroys more than the protocol
- * tolerates. drops: a crash loses every unsynced write. keeps: it loses none.
+ * What is wrong with a disk while a fault lasts.
+ *
+ * - unreadable: reads fail.
+ * - full: writes fail.
+ * - unsyncable: the syncs of an app fail.
+ * - slow: a sync takes longer.
+ * - lies: a sync has no effect.
+ * - tears: a crash tears the last unsynced write, even a write to a record.
+ * - drops: a crash loses every unsynced write.
+ * - keeps: a crash loses no write.
+ *
+ * With `beyond`, the fault applies even if it destroys more than the protocol tolerates.
  */
 export type DiskFault =
   | { readonly kind: "unreadable" | "full" | "unsyncable" | "drops" | "keeps" }
@@ -133,14 +151,14 @@ export interface Versions {
   select(version: string): NodeId | undefined;
   /** Whether the node is a database or another service, which a rollback leaves as it is. */
   isService(node: NodeId): boolean;
-  /** Begins the rollout, once those before it have finished. */
+  /** Begins the rollout, once the earlier rollouts have finished. */
   rollOut(id: FaultId, rollout: Rollout): void;
 }
 
 /**
- * The simulated cluster, as faults use it. Faults may overlap: each change is made and undone under the fault's id, and lasts as long as
- * any fault wants it. The cluster counts the effects of each fault, such as a message that was dropped, or a skewed clock that was read.
- * A fault calls `effect` only for what the cluster cannot observe.
+ * The simulated cluster, as faults use it. Faults may overlap: each change is made and undone under the fault's id, and lasts as
+ * long as any fault requires it. The cluster counts the effects of each fault, such as a message that was dropped, or a skewed
+ * clock that was read. A fault calls `effect` only for what the cluster cannot observe.
  */
 export interface FaultTarget {
   readonly nowUs: number;
@@ -148,7 +166,7 @@ export interface FaultTarget {
   readonly plannedHealUs?: number | undefined;
   readonly servers: readonly NodeId[];
   readonly clients: readonly NodeId[];
-  /** The monitor of `observe`, which is neither. */
+  /** The monitor of `observe`, which is neither a server nor a client. */
   readonly monitor?: NodeId | undefined;
   role(node: NodeId): string;
   /** The node that a selector of the protocol names now. */
@@ -156,7 +174,10 @@ export interface FaultTarget {
 
   cut(id: FaultId, link: Link): void;
   uncut(id: FaultId, link: Link): void;
-  /** Messages wait at the end of the link. They are delivered in order of arrival when no fault holds it any more. `types`: only messages of these types. */
+  /**
+   * Messages wait at the end of the link. They are delivered in order of arrival when no fault holds the link any more. `types`:
+   * only messages of these types.
+   */
   hold(id: FaultId, link: Link, types?: readonly string[]): void;
   release(id: FaultId, link: Link): void;
   /** Adds delay, loss or duplication to a link, until `restoreLink`. */
@@ -167,8 +188,9 @@ export interface FaultTarget {
   ungate(id: FaultId, link: Link): void;
 
   /**
-   * The server goes down, or is cut off from all other nodes, and stays so: no fault and no heal brings it back. It is spared
-   * if membership changes have left too few members to do without it, unless `beyond` is set. "stopped": its process is ending, and is not started again.
+   * The server goes down or is cut off from all other nodes, permanently: no fault and no heal brings it back. The server is
+   * spared if membership changes have left too few members to work without it, unless `beyond` is set. With "stopped", the
+   * server's process is ending and is not started again.
    */
   abandon(id: FaultId, node: NodeId, how: "down" | "cut-off" | "stopped", beyond?: boolean): void;
   /** Whether the server has been abandoned. */
@@ -176,15 +198,15 @@ export interface FaultTarget {
 
   isUp(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
-  /** Whether the system under test has asked for a period without faults, which lasts now. */
+  /** Whether the system under test has asked for a period without faults, and that period is in progress. */
   readonly isQuiet?: boolean;
-  /** Whether a server is up and takes requests. Where this is absent, it does as soon as it is up. */
+  /** Whether a server is up and takes requests. If this method is absent, a server takes requests as soon as it is up. */
   isReady?(node: NodeId): boolean;
   /** Only in a run of an app. */
   readonly orchestrator?: Orchestrator | undefined;
   /** Only in a run of an app with pages. */
   readonly browsers?: Browsers | undefined;
-  /** Only the HTTP stubs of an app follow it. */
+  /** Only the HTTP stubs of an app are affected by these faults. */
   readonly stubs?: Pick<StubFaults, "set"> | undefined;
   /** Only in a scenario whose members change. */
   readonly operator?: MembershipTarget | undefined;
@@ -197,12 +219,18 @@ export interface FaultTarget {
   crash(id: FaultId, node: NodeId, only?: ProcessOnly): boolean;
   restart(id: FaultId, node: NodeId, only?: ProcessOnly): boolean;
   /**
-   * Sends the process of an app SIGTERM, and kills it if it still runs after `graceUs`. False when none runs. `then` is called when it has
-   * ended, with whether this fault ended it and so has to restart it. One that ends after the heal is restarted at once.
-   * Without `graceUs`, a container has its own grace period. `recreates`: the next process gets a new container, as it always does in a pod.
+   * Sends SIGTERM to the process of an app, and kills the process if it is still running after `graceUs`. Returns false if no
+   * process is running. `then` is called when the process has ended; its argument says whether this fault ended the process and
+   * so has to restart it. A process that ends after the heal is restarted immediately.
+   *
+   * Without `graceUs`, a container uses its configured grace period. With `recreates`, the next process gets a new container, as
+   * it always does in a pod.
    */
   terminate(id: FaultId, node: NodeId, graceUs: number | undefined, then: (isOwn: boolean) => void, recreates?: boolean): boolean;
-  /** Like `terminate`, for a container whose dependency is recreated. After `restart`, its platform lets it wait for that. */
+  /**
+   * Like `terminate`, for a container whose dependency is recreated. After `restart`, the platform makes the container wait for
+   * that dependency.
+   */
   stopDependent?(id: FaultId, node: NodeId, then: (isOwn: boolean) => void): void;
   /**
    * Empties the disk of a node that is down, which counts as an effect if it held anything. Like all faults that destroy durable state it
@@ -212,7 +240,7 @@ export interface FaultTarget {
   /** Makes the node's disk fail in this way, until `removeDiskFault`. */
   addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void;
   removeDiskFault(id: FaultId, node: NodeId): void;
-  /** Damages one durable entry, in this record or log, or anywhere. Each read of it counts as an effect. */
+  /** Damages one durable entry, in this record or log, or anywhere. Each read of the entry counts as an effect. */
   rot(id: FaultId, node: NodeId, beyond: boolean, record?: string): void;
   /** Whether `damageFile` takes the place of `rot` on this node. */
   hasDamagedFiles?(node: NodeId): boolean;
@@ -222,26 +250,27 @@ export interface FaultTarget {
   damageFile?(id: FaultId, node: NodeId, damage: FileDamage): void;
   /** Crashes the node and sets its disk back by `ageUs`. False, without any effect, when nothing would be lost. */
   rollBack(id: FaultId, node: NodeId, ageUs: number, beyond: boolean): boolean;
-  /** Makes disks keep their history from now on. `rollBack` needs it, and goes back no further. */
+  /** Makes disks keep their history from now on. `rollBack` needs this history, and cannot go back beyond its start. */
   rememberDisks(): void;
   /**
-   * Closes the connection between two servers, if there is one. An end that does not learn of it (see `Heard`) keeps sending without
-   * effect. Between machines of an app it resets all connections, those of clients too.
+   * Closes the connection between two servers, if there is one. An end that does not learn of it (see `Heard`) keeps sending
+   * without effect. Between machines of an app this method resets all connections, including the connections of clients.
    */
   disconnect(id: FaultId, first: NodeId, second: NodeId, heard: Heard): void;
   /** Crashes the node between two effects of the next handler that fits, and then calls `then`. */
   armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace | ActionPlace, then: () => void, only?: ProcessOnly): void;
   disarmCrash(id: FaultId, node: NodeId): void;
-  /** Counts that this fault has kept a device from starting. The returned function lets it start. */
+  /** Counts that this fault has kept a device from starting. The returned function lets the device start. */
   delayStart?(id: FaultId, node: NodeId): () => void;
   pause(id: FaultId, node: NodeId): void;
   resume(id: FaultId, node: NodeId): void;
   /**
-   * Gives an order to a node that is up; a paused node receives it when it is resumed. It counts as an effect when the node receives it.
-   * The default client accepts only `resubmits`, which count when it sends something. A protocol's own clients take no orders.
+   * Gives an order to a node that is up; a paused node receives the order when it is resumed. The order counts as an effect when
+   * the node receives it. The default client accepts only `resubmits`, which count when the client sends something. A protocol's
+   * own clients take no orders.
    */
   operate(id: FaultId, node: NodeId, order: string): void;
-  /** Makes the node's processes ask this rule at each delay point. Undefined ends that. */
+  /** Makes the node's processes consult this rule at each delay point. Undefined removes the rule. */
   delayGoroutines?(id: FaultId, node: NodeId, rule: DelayRule | undefined): void;
   /** Each event keeps the node busy for `extraUs`. */
   slow(id: FaultId, node: NodeId, extraUs: number): void;
@@ -259,7 +288,7 @@ export interface FaultTarget {
   freeze(id: FaultId, node: NodeId, clocks: Clocks): void;
   thaw(id: FaultId, node: NodeId): void;
 
-  /** Calls `action` after this much true virtual time, as an event of its own. After the heal it is not called any more. */
+  /** Calls `action` after this much true virtual time, as a separate event. After the heal, `action` is no longer called. */
   later(afterUs: number, action: () => void): void;
   /** Counts an effect that the cluster cannot observe itself. */
   effect(id: FaultId): void;
@@ -267,7 +296,10 @@ export interface FaultTarget {
   draw(id: FaultId, purpose: string): number;
 }
 
-/** The time between SIGTERM and SIGKILL unless a scenario or a container states another, in µs. Docker waits as long. */
+/**
+ * The time between SIGTERM and SIGKILL unless a scenario or a container specifies another time, in µs. This is also Docker's
+ * default.
+ */
 export const usualGraceUs = 10_000_000;
 
 /** A sync that a fault makes at least this slow has stalled, in µs. A server may stop on purpose then, as after a disk error. */

@@ -4,14 +4,14 @@ import type { NodeId } from "../../protocol.ts";
 import { assertionCodes } from "../servers/assertions.ts";
 import type { Stop } from "./budgets.ts";
 
-/** What a run has violated. As a pattern, it matches any value of a field that it lacks. */
+/** What a run has violated. When the id is used as a pattern, an absent field matches any value. */
 export interface FindingId {
   readonly check: string;
   /** The role of the process that has ended or has not recovered. */
   readonly service?: string | undefined;
   /** Why that process has ended, which assertion has failed, or where a failure was observed. */
   readonly cause?: string | undefined;
-  /** How a check of the history has failed. Only shrinking uses it, to keep a failure from turning into a known one. */
+  /** How a check of the history has failed. Only shrinking uses it, to keep a failure from turning into a known failure. */
   readonly symptom?: string | undefined;
 }
 
@@ -30,7 +30,7 @@ export function exitCause({ code = "", data, origin }: Omit<Reported, "check">):
   return typeof cause === "string" ? cause : origin;
 }
 
-/** `servers` are those of the violation's scenario. */
+/** `servers` are the servers of the violation's scenario. */
 export function findingIdOf(violation: Reported, servers: Servers): FindingId {
   const { check, code = "", data } = violation;
   const service = exitCodes.includes(code) ? servers.find(({ id }) => id === data?.["node"])?.role : undefined;

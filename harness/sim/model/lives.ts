@@ -3,12 +3,12 @@
 import type { NodeId } from "../../protocol.ts";
 
 /**
- * - "leaving": a fault has told the process to end in order.
- * - "left": the process has ended in order, as after SIGTERM or a reload.
- * - "killed": it has ended in any other way, such as a kill, a power cut or an exit of its own.
- * - "stopped", "resumed": it runs no code in between.
- * - "throttled", "unthrottled": its timers or its work are late in between, as in a hidden tab.
- * - "full", "freed": its disk is full in between.
+ * - "leaving": a fault has told the process to shut down in an orderly way.
+ * - "left": the process has shut down in an orderly way, as after SIGTERM or a reload.
+ * - "killed": the process has ended in any other way, such as a kill, a power cut or a spontaneous exit.
+ * - "stopped", "resumed": the process runs no code in between.
+ * - "throttled", "unthrottled": the process's timers or work are late in between, as in a hidden tab.
+ * - "full", "freed": the disk is full in between.
  */
 export type LifeChange = "leaving" | "left" | "killed" | "stopped" | "resumed" | "throttled" | "unthrottled" | "full" | "freed";
 

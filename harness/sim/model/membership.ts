@@ -5,10 +5,10 @@ import type { NodeId } from "../../protocol.ts";
 /** The name under which the operator sends requests. It is not a node, so no fault affects it or its messages. */
 export const operatorName = "c0";
 
-/** The facts that the simulator states for a server that accepts a change. */
+/** The facts that the simulator records for a server that accepts a change. */
 export const acceptanceFacts = { add: "server-added", remove: "server-removed" } as const;
 
-/** "replace" adds a spare, and removes the server once that is accepted. `min`: no removal leaves fewer members. */
+/** "replace" adds a spare, and removes the server once the addition is accepted. `min`: no removal leaves fewer members. */
 export interface ChangeOrder {
   readonly kind: "add" | "remove" | "replace";
   readonly server: NodeId;
@@ -19,7 +19,7 @@ export interface ChangeOrder {
   readonly rejoinAfterUs?: number | undefined;
   /** If false, a server that was removed is not added again. */
   readonly rejoins?: boolean | undefined;
-  /** If false, a request that gets no response is not repeated until the heal. */
+  /** If false, a request that gets no response is not retried until the heal. */
   readonly retry?: boolean | undefined;
   /** The only server that is asked for a removal before the heal. It is expected to refuse. */
   readonly receiver?: NodeId | undefined;
@@ -47,9 +47,9 @@ export interface MembershipTarget {
   readonly members: readonly NodeId[];
   /** Undefined for a node of another role. */
   standingOf(server: NodeId): Standing | undefined;
-  /** Begins a change. Does nothing if it does not apply to that server now, or would exceed what the system tolerates. */
+  /** Begins a change. Does nothing if the change does not apply to that server now, or would exceed what the system tolerates. */
   request(faultId: string, order: ChangeOrder): void;
-  /** Calls `action` in an event of its own, right after the next such occasion. After the heal it is not called any more. */
+  /** Calls `action` in a separate event, directly after the next such occasion. After the heal, `action` is no longer called. */
   waitFor(occasion: Occasion, action: () => void): void;
 }
 

@@ -8,13 +8,13 @@ export interface NodeIdentity {
   /** Servers first, in the order of their declaration, then clients. */
   readonly index: number;
   readonly role: string;
-  /** Also true of the monitor, which is no server. */
+  /** Also true of the monitor, which is not a server. */
   readonly isClient: boolean;
-  /** The monitor of `observe`. It performs no operations, and invariants never hear of it. */
+  /** The monitor of `observe`. It performs no operations, and invariants never see it. */
   readonly isMonitor?: boolean;
-  /** Hash of the name. Chance is keyed by it and never by the index, which changes when nodes are removed. */
+  /** Hash of the name. Random numbers are keyed by this hash and never by the index, which changes when nodes are removed. */
   readonly key: number;
-  /** When it starts, if the run gives it a time of its own. */
+  /** When the node starts, if the run gives it an individual start time. */
   readonly startOffsetUs?: number | undefined;
   readonly up: boolean;
   /** Whether a fault has ended its process, while its machine stays up. */

@@ -4,22 +4,22 @@ import type { NodeId } from "../../protocol.ts";
 import type { Content } from "./contents.ts";
 import type { Version } from "./rollout.ts";
 
-/** What faults can do to tabs. A change that is made under a fault's `id` lasts as long as any fault wants it. */
+/** What faults can do to tabs. A change that is made under a fault's `id` lasts as long as any fault requires it. */
 export interface Browsers {
-  /** The tabs of this node's profile, including itself. Empty if it is no tab. */
+  /** The tabs of this node's profile, including itself. Empty if the node is not a tab. */
   tabsBeside(node: NodeId): readonly NodeId[];
   /** The person turns away from the tab, or comes back. `onEffect` is called if the tab becomes hidden. */
   setHidden(id: string, node: NodeId, isHidden: boolean, onEffect?: () => void): void;
-  /** The browser of this tab notices that it has lost its network, or has it again. The caller cuts the links. */
+  /** The browser of this tab notices that it has lost its network, or that the network is back. The caller cuts the links. */
   setOffline(id: string, node: NodeId, isOffline: boolean): void;
   /** The tab has just been told to terminate, and is to close instead of reloading. */
   close(node: NodeId): void;
 }
 
-/** The facts at which faults can be aimed. Each is also a selector, for the tab that has stated it last. */
+/** The facts at which faults can be aimed. Each fact is also a selector, for the tab that recorded the fact last. */
 export const pageMoments = ["page-load", "storage-commit", "overlapping-commit", "lock-grant"] as const;
 
-/** The names of the facts that a tab states by itself. */
+/** The names of the facts that a tab records by itself. */
 export type PageFact =
   | (typeof pageMoments)[number]
   | "page-unload"
@@ -31,14 +31,14 @@ export type PageFact =
   | "channel-miss"
   | "uncaught-error";
 
-/** What only a trace has of such a fact. */
+/** The details of such a fact that only a trace contains. */
 export interface PageEvent {
   readonly profile: string;
   /** A sentence without the name of the tab: "is hidden". */
   readonly text: string;
   /** The line that began the transaction or the call. */
   readonly line?: string | undefined;
-  /** If that line is in a helper, which has several callers or a file of its own: the line of the call. */
+  /** If that line is in a helper, which has several callers or a separate file: the line of the call. */
   readonly caller?: string;
   /** For a transaction: the stores that it has read or written. */
   readonly stores?: readonly string[];

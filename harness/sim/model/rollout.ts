@@ -1,4 +1,7 @@
-/** What the faults `upgrade` and `downgrade` request. The world carries it out, because it knows how its nodes stop and when they are ready. */
+/**
+ * What the faults `upgrade` and `downgrade` request. The world performs the rollout, because the world knows how its nodes stop
+ * and when they are ready.
+ */
 
 import type { NodeId } from "../../protocol.ts";
 
@@ -22,11 +25,11 @@ export interface Rollout {
 /** One pod of a hook or a Job that an upgrade runs. Its node is not among the servers of the scenario. */
 export interface UpgradeJob {
   readonly node: NodeId;
-  /** That of the Job. */
+  /** The name of the Job. */
   readonly name: string;
-  /** Whether it must have completed before any server changes. */
+  /** Whether the job must have completed before any server changes. */
   readonly isPreHook: boolean;
-  /** The nodes whose pods must have completed before it starts. */
+  /** The nodes whose pods must have completed before this job starts. */
   readonly after: readonly NodeId[];
 }
 

@@ -1,4 +1,4 @@
-/** How much durable state a protocol tolerates to lose. */
+/** How much durable state a protocol can afford to lose. */
 
 import type { Tolerance } from "../../protocol.ts";
 

@@ -9,7 +9,10 @@ import type { StepPass } from "../servers/disk-steps.ts";
 import type { Content } from "./contents.ts";
 import type { PageEvent } from "./pages.ts";
 
-/** The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this one, or 0. */
+/**
+ * The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this record,
+ * or 0.
+ */
 interface RecordBase {
   readonly n: number;
   readonly atUs: number;
@@ -33,15 +36,15 @@ interface RecordBase {
 export interface TaskNotes {
   /** The line at which the event's own handler first waits. */
   readonly waitsAt?: string;
-  /** The earlier events whose handlers continue in this one, each with the line of its `await`. */
+  /** The earlier events whose handlers continue in this event, each with the line of its `await`. */
   readonly continues?: readonly { readonly n: number; readonly site?: string }[];
-  /** The lines at which its handler still waits at the end of the run, the innermost first. */
+  /** The lines at which the event's handler still waits at the end of the run, the innermost first. */
   readonly unfinished?: { readonly sites: readonly string[]; readonly sinceUs: number };
   /** The message is the response to a call. "unexpected": no call waits for it any more. */
   readonly response?: "expected" | "unexpected";
 }
 
-/** A protocol's message, a client's request, or the response to one. */
+/** A protocol's message, a client's request, or the response to a request. */
 export type Channel = "message" | "request" | "answer";
 
 /** What a TCP segment between hosted apps is for. A "probe" carries no data, and keeps a connection alive. */
@@ -67,34 +70,39 @@ export interface ConnectionBreak {
 /** What a database did for one of its clients: a statement of SQL, or a command of Redis. */
 export interface Statement {
   readonly language: "sql" | "command";
-  /** Its first word in capitals, by which faults wait for it: "COMMIT", "EVALSHA". */
+  /** The statement's first word in capitals. Faults wait for a statement by this word: "COMMIT", "EVALSHA". */
   readonly verb: string;
-  /** With its parameters, cut to a length that a story can show. */
+  /** The statement with its parameters, cut to a length that a story can show. */
   readonly text: string;
-  /** The node that sent it, and a number for its connection. */
+  /** The node that sent the statement, and a number for the node's connection. */
   readonly from: NodeId;
   readonly connection: number;
-  /** The id of the client operation that caused it. Known in runs of the workload `api`. */
+  /** The id of the client operation that caused the statement. Known in runs of the workload `api`. */
   readonly operation?: string;
-  /** The name of the background job that made it. `operation` is then the id of that run of the job. */
+  /** The name of the background job that made the statement. `operation` is then the id of that run of the job. */
   readonly job?: string;
-  /** A queue library made it by itself, on these tables or key prefixes. */
+  /** Set if a queue library made the statement by itself: the tables or key prefixes that it used. */
   readonly queues?: readonly string[];
   /** A summary of the response, for display only: "UPDATE 1", "2 rows". Logic reads the fields below instead. */
   readonly result?: string;
-  /** The rows that it changed or returned, if the database counts them. For Redis, the values in the reply: 0 for nil or an empty list. */
+  /**
+   * The rows that the statement changed or returned, if the database counts them. For Redis, the values in the reply: 0 for nil
+   * or an empty list.
+   */
   readonly rowCount?: number;
-  /** It has not finished: it waits for a lock, or for data as BLPOP does. Another record follows when it finishes. */
+  /** The statement has not finished: it waits for a lock, or for data as BLPOP does. Another record follows when it finishes. */
   readonly blocked?: true;
   /** A COMMIT that rolled back, because its transaction had already failed. */
   readonly rolledBack?: true;
   /** The code and message of its error. */
   readonly error?: string;
-  /** If it is blocked by a lock: the node that holds the lock. */
+  /** If the statement is blocked by a lock: the node that holds the lock. */
   readonly waitsFor?: NodeId;
-  /** What that lock is on: a table, also for one of its rows; a unique index, for a key; or "advisory key 7". */
+  /**
+   * What that lock is on: a table (also if one of its rows is locked), a unique index (if a key is locked), or "advisory key 7".
+   */
   readonly lockOn?: string;
-  /** The tables or keys that it touched, as far as they are known. */
+  /** The tables or keys that the statement touched, as far as they are known. */
   readonly reads?: readonly string[];
   readonly writes?: readonly string[];
   /** What the whole statement says, which the truncated `text` may no longer show. */
@@ -103,30 +111,30 @@ export interface Statement {
 
 /** The clauses of an SQL statement that verdicts depend on. */
 export interface SqlClauses {
-  /** What an INSERT does if the row exists already. Without this field, it fails. */
+  /** What an INSERT does if the row exists already. Without this field, the INSERT fails. */
   readonly onConflict?: "update" | "skip";
   /** The statement locks the rows that it reads, as with FOR UPDATE. */
   readonly locksRows?: boolean;
   /** The columns that an UPDATE sets, other than by a CASE expression. */
   readonly assigns?: readonly string[];
-  /** It is a DELETE without a condition. */
+  /** The statement is a DELETE without a condition. */
   readonly deletesAll?: boolean;
 }
 
-/** The name of a fact. If seedquake has worded it, the other fields say the same as data. */
+/** The name of a fact. If seedquake has generated the name, the other fields have the same information as data. */
 export interface StatedFact {
   readonly name: string;
   /** For an app's HTTP response: the method and path. */
   readonly request?: string;
-  /** It only says that the program has written, synced or renamed a file. */
+  /** The fact only says that the program has written, synced or renamed a file. */
   readonly isFileCall?: true;
   /** The node's process has ended by itself. */
   readonly exit?: ProcessEnd;
-  /** A tab has stated it by itself. */
+  /** A tab has recorded the fact by itself. */
   readonly page?: PageEvent;
 }
 
-/** What a line of the log says as data, if the machine has logged it and no program has printed it. */
+/** The structured form of a log line that the machine has logged, as opposed to a line that a program has printed. */
 export type MachineEvent =
   /** A program has opened a port. */
   | { readonly kind: "listen"; readonly protocol: "tcp" | "udp"; readonly port: number }
@@ -141,7 +149,7 @@ export type MachineEvent =
   /** Such a timeout has rejected a promise that the code awaits only later. */
   | { readonly kind: "awaited-later" }
   | PlatformEvent
-  /** The node is no server, but stands for the ClusterIP of this Service. */
+  /** The node is not a server, but stands for the ClusterIP of this Service. */
   | { readonly kind: "service"; readonly name: string }
   /** The node has a new address from here on. */
   | { readonly kind: "address"; readonly address: string; readonly previous: string }
@@ -151,14 +159,14 @@ export type MachineEvent =
 export interface PlatformEvent {
   readonly kind: "platform";
   readonly change: PlatformChange;
-  /** In a pod: the container that it concerns. */
+  /** In a pod: the container that the event concerns. */
   readonly container?: string | undefined;
   readonly isInit?: boolean;
   /** With "recreated": whether files that a program had written are gone. */
   readonly losesFiles?: boolean;
 }
 
-/** The line is no event, but was printed by this container, which is one of several on its node. */
+/** The line is not an event, but was printed by this container, which is one of several on its node. */
 export interface ContainerOutput {
   readonly kind: "output";
   readonly container: string;
@@ -166,9 +174,9 @@ export interface ContainerOutput {
 }
 
 /**
- * "pending": a pod waits for its controller. A container is "stopped" in order, "killed" by a fault, or "overdue" at the end of its grace
- * period. "hook": one has succeeded. A container is stopped after "probe-failed", whereas nothing acts on "unhealthy".
- * A start is "skipped" if it seems to repeat those before it.
+ * "pending": a pod waits for its controller. A container is "stopped" in an orderly way, "killed" by a fault, or "overdue" at the
+ * end of its grace period. "hook": a hook has succeeded. A container is stopped after "probe-failed", whereas nothing acts on
+ * "unhealthy". A start is "skipped" if it seems to repeat the earlier starts.
  */
 export type PlatformChange =
   | "recreated"
@@ -194,8 +202,8 @@ export type TraceRecord = RecordBase &
   (
     | { readonly kind: "start"; readonly version?: "old" | "new" }
     /**
-     * `fate`: what happened on the network. A doubled message arrives twice, a held one when it is released. `by`: the faults that had an
-     * effect on it.
+     * `fate`: what happened on the network. A doubled message arrives twice, and a held message arrives when it is released.
+     * `by`: the faults that had an effect on the message.
      */
     | (Carried & {
         readonly kind: "send";
@@ -234,7 +242,10 @@ export type TraceRecord = RecordBase &
         readonly name: string;
         readonly data?: unknown;
         readonly scheduledBy?: number;
-        /** It settles a promise. Its name is "sleep", "flushed", "timeout" or that of a standard timer, and the data of a timeout is the call's `to` and `type`. */
+        /**
+         * The timer settles a promise. Its name is "sleep", "flushed", "timeout" or the name of a standard timer. The data of a
+         * timeout is the call's `to` and `type`.
+         */
         readonly settles?: true;
       }
     /** `change`: for a directory of a machine, what the program did. */
@@ -243,8 +254,9 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "append"; readonly log: string; readonly index: number; readonly value: unknown; readonly path?: string }
     | { readonly kind: "truncate"; readonly log: string; readonly length: number }
     /**
-     * `of`: the record or log, if it covered only that. For Linux servers, `covers` has the numbers of the records that it made durable,
-     * and `isPretended` says that a fault made it lie. `later`: for a flush, how many of the last writes it did not cover.
+     * `of` is the record or log, if the sync covered only that record or log. For Linux servers, `covers` has the numbers of the
+     * trace records whose writes the sync made durable, and `isPretended` means that a fault made the sync lie. For a flush,
+     * `later` is the number of latest writes that it did not cover.
      */
     | {
         readonly kind: "sync";
@@ -256,7 +268,7 @@ export type TraceRecord = RecordBase &
     | ({ readonly kind: "fact"; readonly data: unknown } & StatedFact)
     | ({ readonly kind: "statement" } & Statement)
     | { readonly kind: "goal"; readonly name: string }
-    /** `more`: the lines that directly follow it, where a Linux server floods its log with lines of the same patterns. */
+    /** `more`: the lines that directly follow this line, if a Linux server floods its log with lines of the same patterns. */
     | {
         readonly kind: "log";
         readonly message: string;
@@ -286,7 +298,10 @@ export type TraceRecord = RecordBase &
       }
     | { readonly kind: "restart"; readonly version?: "old" | "new" }
     | { readonly kind: "wipe" }
-    /** What else a fault did to the disk, or what it was not allowed to do: "has the record "ballot" damaged". `isRefusal`: a call has failed, and nothing is damaged. */
+    /**
+     * What else a fault did to the disk, or what the fault was not allowed to do: "has the record "ballot" damaged". `isRefusal`:
+     * a call has failed, and nothing is damaged.
+     */
     | {
         readonly kind: "disk";
         readonly says: string;
@@ -301,8 +316,8 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "pause" }
     | { readonly kind: "resume" }
     /**
-     * A fault changed the clocks. `offsetUs`: how far the wall clock is from true time. `ppm`: how much faster both run, in parts per
-     * million. `frozen`: which stand still.
+     * A fault changed the clocks. `offsetUs`: how far the wall clock is from true time. `ppm`: how much faster both clocks run,
+     * in parts per million. `frozen`: which clocks stand still.
      */
     | { readonly kind: "clock"; readonly offsetUs: number; readonly ppm: number; readonly frozen?: string; readonly by?: string }
     /** `fault`: its word in scenarios, such as "partition". `what`: its description, for people. */
@@ -311,7 +326,7 @@ export type TraceRecord = RecordBase &
         readonly id: string;
         readonly fault?: string;
         readonly phase: "begin" | "end";
-        /** The step on disk at which it began. */
+        /** The step on disk at which the fault began. */
         readonly step?: StepPass;
         /** Where a planned fault begins: its parameters, from which `what` is derived. */
         readonly item?: FaultItem;
@@ -336,7 +351,7 @@ export type InspectFailed = "inspect() failed";
 
 /** The fields of a node's `inspect()` that changed with a handler. */
 export interface NodeState {
-  /** The last record of the trace at that time: the one that the handler was called for. */
+  /** The last record of the trace at that time: the record that the handler was called for. */
   readonly n: number;
   readonly node: NodeId;
   /** The first state of a new incarnation: `changed` has all of its fields. */

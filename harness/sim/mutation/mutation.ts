@@ -40,11 +40,14 @@ export interface Mutation {
   readonly name: string;
   /** The line that calls ctx: "protocols/raft/part.ts:139". Absent for older and twice, which have no single line. */
   readonly site?: string;
-  /** Only calls that this line led to, for a function with several callers. */
+  /** Limits the mutation to calls that came through this line. This is for a function with several callers. */
   readonly via?: string;
 }
 
-/** "no-write:copy@mine/mine.ts:88+mine/mine.ts:120": its name in a mutation score, which `replay --mutation` accepts. */
+/**
+ * Returns the id of a mutation, such as "no-write:copy@mine/mine.ts:88+mine/mine.ts:120". A mutation score lists this id, and
+ * `replay --mutation` accepts it.
+ */
 export function mutationId({ operator, name, site, via }: Mutation): string {
   const place = site === undefined ? "" : `@${site}${via === undefined ? "" : `+${via}`}`;
   return `${operator}${name === "" ? "" : `:${name}`}${place}`;
@@ -53,7 +56,7 @@ export function mutationId({ operator, name, site, via }: Mutation): string {
 const place = String.raw`[^@+]+:\d+`;
 const form = new RegExp(String.raw`^([a-z-]+)(?::(.*?))?(?:@(${place})(?:\+(${place}))?)?$`);
 
-/** Parses such a name; undefined when it is not valid. */
+/** Parses the id of a mutation. Returns undefined if the id is not valid. */
 export function parseMutation(id: string): Mutation | undefined {
   const [, operator, name = "", site, via] = form.exec(id) ?? [];
   if (!isOperator(operator) || (site === undefined) !== (operator === "older" || operator === "twice")) return undefined;

@@ -14,9 +14,9 @@ import { type ActWord, actOf, actOfOperator, type Mutation, matchesAct } from ".
 
 /** What a mutation changed in one run. */
 export interface MutationSeen {
-  /** How often its line was executed. */
+  /** How often the mutated line was executed. */
   readonly executed: number;
-  /** How often it made a difference: a sync that had something to make durable, or a write that changed a value. */
+  /** How often the mutation made a difference: a sync that had something to make durable, or a write that changed a value. */
   readonly mattered: number;
   /** How often the difference could be noticed: a node restarted with a record that lacks a write. */
   readonly tested: number;
@@ -24,11 +24,11 @@ export interface MutationSeen {
   readonly exposed?: number;
 }
 
-/** A node sent messages before what they report was durable, and it still is not. */
+/** A period in which a node has sent messages, but the state that they report is not yet durable. */
 interface Window {
   /** How many messages the whole run had sent when the handler began. */
   readonly messages: number;
-  /** It is that of a flush, which outlasts the handler. */
+  /** Set if the window belongs to a flush, which outlasts the handler. */
   readonly isFlush?: true;
 }
 
@@ -46,7 +46,7 @@ export class Mutator implements MutationHooks {
   private readonly isLate: boolean;
   private readonly counts = { executed: 0, mattered: 0, tested: 0, exposed: 0 };
   private node: SimNode | undefined = undefined;
-  /** late-*: the places of the effects to delay, among those of this handler. */
+  /** late-*: the places of the effects to delay, among the effects of this handler. */
   private readonly late: number[] = [];
   private readonly windows = new Map<SimNode, Window>();
   /** no-write: nodes whose disk lacks a write. */
@@ -142,7 +142,7 @@ export class Mutator implements MutationHooks {
     late.length = 0;
   }
 
-  /** The last message from here until the disk is used again; -1 without one. */
+  /** The index of the last message between `from` and the next use of the disk, or -1 if there is no such message. */
   private lastSent(from: number): number {
     const { kinds, count } = this.effects;
     let last = -1;
@@ -153,7 +153,10 @@ export class Mutator implements MutationHooks {
     return last;
   }
 
-  /** The place behind the next sync; -1 when a message comes first, as then it is sent before the write is durable in any case. */
+  /**
+   * The index after the next sync. Returns -1 if a message comes first, because that message is sent before the write is durable
+   * in any case.
+   */
   private nextSync(from: number): number {
     const { kinds, count } = this.effects;
     for (let i = from; i < count; i++) {
@@ -294,7 +297,7 @@ function mattersNow(node: SimNode, { kind, subject, detail, number, hash }: Skip
   return !(timer?.armed === true && timer.dueElapsedUs === number && timer.hash === hash);
 }
 
-/** Used only in worlds with a mutation, so that others pay nothing for it. */
+/** Used only in worlds with a mutation, so that other worlds pay nothing for it. */
 class MutatedEffects extends Effects {
   private readonly mutator: Mutator;
 

@@ -46,7 +46,7 @@ export class MutationSiteCollector {
     this.note(way);
     if (act.word === "write") this.written.push(way);
     else if (kind === effectKind.flush) {
-      // What waits for it is sent in a later handler.
+      // The messages that wait for the flush are sent in a later handler.
       this.note({ ...way, precedesSend: true });
       this.written = [];
     } else if (act.word === "sync") {

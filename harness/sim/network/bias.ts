@@ -2,7 +2,7 @@
 
 import type { Toward } from "../model/fault-target.ts";
 
-/** Late random numbers come from the slowest sixteenth of all, early ones from the fastest half. */
+/** Late random numbers come from the slowest sixteenth of the range, and early numbers from the fastest half. */
 const lateFrom = 15 * 2 ** 28;
 
 /** Moves a random number to that end. `side` is another random number, which decides for "either". */

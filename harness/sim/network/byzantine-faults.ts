@@ -14,7 +14,7 @@ export interface ForgedMessage {
   readonly by: readonly FaultId[];
   /** What the node's handler had sent, when the fault changed it. */
   readonly original?: unknown;
-  /** It was sent before. */
+  /** Set if the message was sent before. */
   readonly repeated?: true;
 }
 
@@ -64,8 +64,8 @@ export class ByzantineFaults {
   }
 
   /**
-   * Takes over a message that a byzantine server sends; false for other nodes. It is transmitted at the end of this moment, when it is
-   * known who else was sent the same.
+   * Takes over a message that a byzantine server sends; false for other nodes. The message is transmitted at the end of this
+   * moment, when it is known which other servers were sent the same message.
    */
   intercept(
     from: NodeIdentity,
@@ -151,7 +151,7 @@ export class ByzantineFaults {
   }
 }
 
-/** A share in parts per million as a bound for unsigned 32-bit generates. */
+/** A share in parts per million as a bound for unsigned 32-bit random numbers. */
 function threshold(ppm: number): number {
   return Math.floor((ppm * 4294967296) / 1_000_000);
 }

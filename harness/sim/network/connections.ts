@@ -5,7 +5,7 @@ import type { FaultId } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 import type { ForgedMessage } from "./byzantine-faults.ts";
 
-/** Why an end gives its connection up: the other end crashed, nothing was received for too long, or a fault closed it. */
+/** Why an end abandons its connection: the other end crashed, nothing was received for too long, or a fault closed it. */
 export type Break = "crash" | "time-out" | "fault";
 
 /** Tells a node, by an event in its inbox, that a connection was opened or closed. */
@@ -15,14 +15,14 @@ export interface ConnectionNews {
   /** Undefined: the connection was opened. */
   readonly closed: Break | undefined;
   readonly by: readonly FaultId[];
-  /** `end.process` when it happened. A later process is not told. */
+  /** `end.process` when the connection was opened or closed. A later process is not told. */
   readonly process: number;
 }
 
 /** One node's end of a pair. */
 export interface End {
   readonly node: NodeIdentity;
-  /** The connection that the node's machine believes to be open. A half-open end holds one that is dead. */
+  /** The connection that the node's machine believes to be open. A half-open end holds a dead connection. */
   attached: Connection | undefined;
   /** The connection that the node's handlers know of, and send over. */
   known: Connection | undefined;
@@ -35,9 +35,9 @@ export interface Connection {
   /** Counts the connections of a pair, for the trace. */
   readonly number: number;
   alive: boolean;
-  /** The faults that closed it. They have an effect on everything that is sent over it afterwards. */
+  /** The faults that closed the connection. They have an effect on everything that is sent over the connection afterwards. */
   killedBy: readonly FaultId[];
-  /** The trace record of the crash that closed it, else 0. */
+  /** The trace record of the crash that closed the connection, or else 0. */
   killedIn: number;
   /** Messages on their way from the first end to the second, and back, in the order in which they were sent. */
   readonly lanes: readonly [Segment[], Segment[]];
@@ -46,7 +46,7 @@ export interface Connection {
 /** Two servers, which have at most one open connection. */
 export interface Pair {
   readonly ends: readonly [End, End];
-  /** From the first to the second, and back. */
+  /** The links from the first end to the second end, and back. */
   readonly links: readonly [number, number];
   /** Since when a link is cut; -1 when none is. */
   stalledSinceUs: number;
@@ -59,11 +59,14 @@ export interface Segment {
   readonly connection: Connection;
   readonly side: 0 | 1;
   readonly message: ScheduledEvent;
-  /** When it was first sent, or sent again after a cut link was repaired. */
+  /** When the message was first sent, or sent again after a cut link was repaired. */
   sinceUs: number;
   tries: number;
   state: "on its way" | "lost" | "waiting" | "arrived";
-  /** The time of its valid event in the queue, where older events of it may be left; -1 while it waits at a held link. */
+  /**
+   * The time of the segment's valid event in the queue, which may also contain outdated events of the segment. It is -1 while the
+   * segment waits at a held link.
+   */
   dueUs: number;
   /** The event that brings this segment out of the queue. */
   readonly event: ScheduledEvent;
@@ -72,7 +75,7 @@ export interface Segment {
 /** What streams need from the transport. */
 export interface StreamHost {
   now(): number;
-  /** Schedules an action as an event of its own. */
+  /** Schedules an action as a separate event. */
   at(atUs: number, action: () => void): void;
   push(atUs: number, event: ScheduledEvent): void;
   /** Hands a message to its receiver. */
@@ -97,10 +100,10 @@ export interface Outgoing {
   readonly channel: number;
   readonly message: unknown;
   readonly hash: number;
-  /** The trace record of the handler call that sent it. */
+  /** The trace record of the handler call that sent the message. */
   readonly cause: number;
   readonly site: string | undefined;
-  /** What a byzantine fault did to it. */
+  /** What a byzantine fault did to the message. */
   readonly forged: ForgedMessage | undefined;
 }
 

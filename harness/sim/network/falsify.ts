@@ -13,8 +13,9 @@ export interface Forgery {
 }
 
 /**
- * Returns a copy of a message with one field changed: the one of this name at any depth, or a random one other than `type`, by which
- * handlers distinguish messages. The same random number changes equal messages in the same way. Undefined when there is nothing to change.
+ * Returns a copy of a message with one field changed: the field of this name at any depth, or a random field other than `type`,
+ * by which handlers distinguish messages. The same random number changes equal messages in the same way. Undefined when there is
+ * nothing to change.
  */
 export function falsifyMessage(message: unknown, random: number, bits: number, field?: string): Forgery | undefined {
   const all = leaves(message, []);

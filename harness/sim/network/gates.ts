@@ -1,6 +1,6 @@
 /**
- * The queue of messages at the end of a held link: what keeps it, which message a full queue drops, and the order in which a shuffle
- * releases it.
+ * The queue of messages at the end of a held link: what blocks the queue, which message a full queue drops, and the order in
+ * which a shuffle releases the messages.
  */
 
 import { below, finish, mix } from "../core/chance.ts";
@@ -22,7 +22,7 @@ export function isBlocked({ heldBy, gates }: Pick<Queue<unknown>, "heldBy" | "ga
   return false;
 }
 
-/** The fault that drops a message from the full queue, and the message's place in it; undefined while there is room. */
+/** The fault that drops a message from the full queue, and the message's place in the queue; undefined while there is room. */
 export function pushedOut(
   { gates, waiting }: Queue<unknown>,
   random: number,
@@ -47,7 +47,10 @@ export function shuffle({ gates }: Pick<Queue<unknown>, "gates">): { by: FaultId
   return all;
 }
 
-/** Puts messages in a random order. It depends on each message's contents, so removing one keeps the order of the others. */
+/**
+ * Puts messages in a random order. The order depends on each message's contents, so removing one message keeps the order of the
+ * other messages.
+ */
 export function shuffleBurst<M extends { readonly hash: number }>(
   waiting: readonly M[],
   key: number,
@@ -56,7 +59,7 @@ export function shuffleBurst<M extends { readonly hash: number }>(
   return generated.sort((a, b) => a.draw - b.draw || a.place - b.place);
 }
 
-/** How many of the messages come after one that had arrived later. */
+/** How many of the messages come after a message that had arrived later. */
 export function countOvertaken(order: readonly { readonly place: number }[]): number {
   let furthest = -1;
   let count = 0;

@@ -32,7 +32,9 @@ const pareto = table((i) => {
 });
 const paretoMedian = pareto(cells / 2) - 65_536;
 
-/** Computes each cell when it is first read: all of them would take longer than any module takes to load. No cell is 0. */
+/**
+ * Computes each cell when it is first read: computing all cells would take longer than any module takes to load. No cell is 0.
+ */
 function table(value: (i: number) => number): (i: number) => number {
   const known = new Int32Array(cells);
   return (i) => {
@@ -41,7 +43,7 @@ function table(value: (i: number) => number): (i: number) => number {
   };
 }
 
-/** One delay in whole microseconds from one unsigned 32-bit generate. */
+/** One delay in whole microseconds from one unsigned 32-bit random number. */
 export function delayUs(latency: Latency, random: number): number {
   switch (latency.kind) {
     case "constant":

@@ -21,7 +21,7 @@ const heldByType = 8;
 interface LinkFaults<M> extends Queue<M> {
   readonly cutBy: Set<FaultId>;
   readonly worseBy: Map<FaultId, LinkChange>;
-  /** Faults that hold only some types of messages. Each has its own queue, which other messages pass. */
+  /** Faults that hold only some types of messages. Each fault has its own queue, which other messages pass. */
   readonly typeHolds: Map<FaultId, { readonly types: readonly string[]; readonly waiting: M[] }>;
   /** For a link with a limited rate: when it will have carried all messages so far. */
   readonly freeUs: Map<FaultId, number>;
@@ -33,12 +33,14 @@ interface Copy {
   readonly delayUs: number;
 }
 
-/** What happens to one message. `secondUs` is the delay of its duplicate, or -1. The delays mean nothing if it is lost. */
+/**
+ * What happens to one message. `secondUs` is the delay of its duplicate, or -1. The delays mean nothing if the message is lost.
+ */
 export interface Fate {
   lost: boolean;
   delayUs: number;
   secondUs: number;
-  /** The faults that had an effect on it. */
+  /** The faults that had an effect on the message. */
   by: FaultId[] | undefined;
   /** Copies that faults make, in addition to the duplicate. */
   copies: Copy[] | undefined;
@@ -54,14 +56,14 @@ function hasType(message: unknown, types: readonly string[]): boolean {
   return types.includes(typeof message === "string" ? message : Object(message).type);
 }
 
-/** A share in parts per million as a bound for unsigned 32-bit generates. */
+/** A share in parts per million as a bound for unsigned 32-bit random numbers. */
 function threshold(ppm: number): number {
   return Math.floor((ppm * 4294967296) / 1_000_000);
 }
 
 /**
- * A message's fate is a hash of the seed, the names of sender and receiver, the millisecond in which it is sent, and its sequence number
- * on that link in that millisecond. So it stays the same when other messages or other nodes are removed.
+ * A message's fate is a hash of the seed, the names of sender and receiver, the millisecond in which it is sent, and its sequence
+ * number on that link in that millisecond. So the fate stays the same when other messages or other nodes are removed.
  */
 export class Network<M> {
   private readonly size: number;
@@ -74,7 +76,7 @@ export class Network<M> {
   slowLanesEmptyUs = 0;
   private readonly faults = new Map<number, LinkFaults<M>>();
   private readonly conditions: NetworkConditions;
-  /** By link, if it has another latency than the network. */
+  /** The latency of each link whose latency differs from the rest of the network. */
   private readonly own = new Map<number, Latency>();
   private lossBelow: number;
   private duplicateBelow: number;
@@ -125,8 +127,8 @@ export class Network<M> {
   }
 
   /**
-   * Generates a message's fate. `loses` is false for messages from a node to itself, `doubles` on a client's connection, which never
-   * duplicates messages. The next call overwrites the result.
+   * Generates a message's fate. `loses` is false for messages from a node to itself, and `doubles` is false on a client's
+   * connection, which never duplicates messages. The next call overwrites the result.
    */
   draw(link: number, nowUs: number, loses: boolean, doubles: boolean, message?: unknown): Fate {
     const { fate } = this;
@@ -163,12 +165,12 @@ export class Network<M> {
     return this.own.size === 0 ? this.conditions.latency : (this.own.get(link) ?? this.conditions.latency);
   }
 
-  /** A random number for something on a link that is no message, keyed by the link, the millisecond and the purpose. */
+  /** A random number for something on a link that is not a message, keyed by the link, the millisecond and the purpose. */
   chance(link: number, nowUs: number, purpose: string): number {
     return finish(mix(mix(this.keys[link]!, Math.floor(nowUs / 1000)), hashText(purpose)));
   }
 
-  /** The delay of something on a link that is no message. */
+  /** The delay of something on a link that is not a message. */
   delay(link: number, nowUs: number, purpose: string): number {
     return Math.max(1, delayUs(this.latency(link), this.chance(link, nowUs, purpose)));
   }
@@ -222,7 +224,7 @@ export class Network<M> {
       freeUs.set(id, nowUs + waitsUs + eachUs);
       fate.delayUs += waitsUs;
     }
-    // Last, as it is known now whether there is a duplicate: both are delayed.
+    // This comes last, because it is now known whether there is a duplicate. Both the message and the duplicate are delayed.
     for (const [id, { extraLatency, types }] of worseBy) {
       if (extraLatency === undefined || (types !== undefined && !hasType(message, types))) continue;
       const own = mix(key, hashText(id));
@@ -252,7 +254,7 @@ export class Network<M> {
     return heldBy.size === 0 && gates.size > 0 && [...gates.values()].every(ignores);
   }
 
-  /** The first fault that holds messages of this one's type. */
+  /** The first fault that holds messages of this message's type. */
   typeHoldOf(link: number, message: unknown): FaultId | undefined {
     if ((this.flags[link]! & heldByType) === 0) return undefined;
     for (const [id, { types }] of this.faults.get(link)!.typeHolds) if (hasType(message, types)) return id;
@@ -264,7 +266,7 @@ export class Network<M> {
     this.faults.get(link)!.typeHolds.get(id)!.waiting.push(message);
   }
 
-  /** Undefined ends this fault's hold. Returns the messages that it kept, in order of arrival. */
+  /** Undefined ends this fault's hold. Returns the messages that the fault held, in order of arrival. */
   setTypeHold(id: FaultId, link: number, types: readonly string[] | undefined): readonly M[] {
     const { typeHolds } = this.faultsOf(link);
     const waiting = typeHolds.get(id)?.waiting ?? [];

@@ -1,4 +1,7 @@
-/** Delivers messages over a connection in order, and sends again what the network loses, until nothing has arrived for too long. */
+/**
+ * Delivers messages over a connection in order, and retransmits the messages that the network loses, until nothing has arrived
+ * for too long.
+ */
 
 import type { ScheduledEvent } from "../model/events.ts";
 import type { FaultId } from "../model/fault-target.ts";
@@ -14,7 +17,7 @@ import {
 } from "./connections.ts";
 import type { Network } from "./network.ts";
 
-/** How long a lost message waits until it is sent again; doubled with each try. */
+/** How long a lost message waits until it is sent again; doubled with each attempt. */
 const retryUs = 200_000;
 
 interface Dependencies {
@@ -50,7 +53,7 @@ export class StreamDelivery {
     const link = pair.links[side];
     const { lost, delayUs, by } = network.draw(link, host.now(), true, false, outgoing.message);
     for (const id of by ?? noFaults) host.effect(id);
-    // What the ordinary network loses is sent again without a trace of it; a loss by a fault is recorded.
+    // A message that the ordinary network loses is retransmitted without a trace record. A loss through a fault is recorded.
     const isLate = network.isHeld(link) || network.typeHoldOf(link, outgoing.message) !== undefined || (lost && by !== undefined);
     this.travel(this.add(connection, side, outgoing, host.sent(outgoing, isLate ? "held" : "sent", by)), lost, delayUs, by);
   }
@@ -143,7 +146,7 @@ export class StreamDelivery {
     }
   }
 
-  /** Counts an effect of each fault that cuts a link of this pair, and returns them. */
+  /** Counts an effect of each fault that cuts a link of this pair, and returns those faults. */
   countCuts({ links }: Pair): readonly FaultId[] {
     const { host, network } = this.deps;
     const by = [...new Set([...network.cutBy(links[0]), ...network.cutBy(links[1])])];

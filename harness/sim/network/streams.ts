@@ -1,10 +1,10 @@
 /**
- * Streams: one connection between each two servers, whose messages arrive in order, each once, until it closes.
+ * Streams: one connection between each pair of servers. Its messages arrive in order and exactly once, until it closes.
  *
- * A connection closes when nothing gets through for as long as its time-out (a cut link, a message that is lost on every try), when one
- * end crashes, or when a fault closes it. An end that has not learned of it is half-open: what it sends is lost, until its keep-alive
- * finds out after the same time-out. The two servers connect again when both ends are free. With an infinite time-out, a half-open end
- * finds out when a cut link is repaired.
+ * A connection closes when nothing gets through for as long as its timeout (a cut link, or a message that is lost on every
+ * attempt), when one end crashes, or when a fault closes it. An end that has not learned of the closing is half-open: the
+ * messages that it sends are lost, until its keep-alive detects the closing after the same timeout. The two servers reconnect
+ * when both ends are free. With an infinite timeout, a half-open end detects the closing when a cut link is repaired.
  */
 
 import { assertInvariant } from "../core/assert.ts";
@@ -28,7 +28,7 @@ import {
 import type { Network } from "./network.ts";
 import { StreamDelivery } from "./stream-delivery.ts";
 
-/** How long an end receives nothing before it gives a connection up. */
+/** How long an end receives nothing before it abandons a connection. */
 export const defaultStreamTimeoutUs = 3_000_000;
 /** How long two unconnected servers wait before they connect. The link's delay is added. */
 const backOffUs = 100_000;
@@ -116,8 +116,8 @@ export class Streams {
   }
 
   /**
-   * The node's process has ended, through the faults `by` or by itself, and its machine closes its connections. The other ends learn of it
-   * at once if the link lets them, else from their keep-alive.
+   * The node's process has ended, through the faults `by` or by itself, and its machine closes its connections. The other ends
+   * learn of it immediately if the link works, and otherwise from their keep-alive.
    */
   nodeCrashed(node: NodeIdentity, by: readonly FaultId[], record: number): void {
     const { host, network } = this;
@@ -156,7 +156,10 @@ export class Streams {
     }
   }
 
-  /** Every link works and every node runs again: sends again what was lost, and tells half-open ends that their connection is closed. */
+  /**
+   * Every link works and every node runs again: retransmits the lost messages, and tells half-open ends that their connection is
+   * closed.
+   */
   heal(): void {
     for (const pair of this.all) {
       if (pair.stalledSinceUs >= 0) this.linkChanged(pair.ends[0].node, pair.ends[1].node);
@@ -175,7 +178,10 @@ export class Streams {
     }
   }
 
-  /** The node's handler learns of a connection now: from here on it sends over it, or over none. */
+  /**
+   * The node's handler now learns that a connection was opened or closed. From now on it sends over the new connection, or has no
+   * connection.
+   */
   connectionHandled({ end, connection, closed }: ConnectionNews): void {
     end.known = closed === undefined ? connection : undefined;
   }
@@ -216,14 +222,14 @@ export class Streams {
     }
   }
 
-  /** The end receives nothing from now on, and notices it after the time-out. */
+  /** The end receives nothing from now on, and notices that after the timeout. */
   private keepAlive(end: End, connection: Connection, by: readonly FaultId[]): void {
     if (!this.timesOut) return;
     const sinceUs = connection.pair.stalledSinceUs >= 0 ? connection.pair.stalledSinceUs : this.host.now();
     this.host.at(sinceUs + this.timeoutUs + this.lag(end, connection), () => this.notifyClosed(end, connection, "time-out", by));
   }
 
-  /** The last message that an end received had travelled for a while, so two ends do not give up at the same moment. */
+  /** The last message that an end received had travelled for a while, so two ends do not time out at the same moment. */
   private lag(end: End, { pair }: Connection): number {
     return this.network.delay(pair.links[pair.ends[0] === end ? 1 : 0], this.host.now(), "keep-alive");
   }

@@ -178,7 +178,10 @@ export class Transport {
     loop.push(loop.nowUs + 1, { kind: eventKind.deliver, node: to, from, channel, subject: message, hash, cause });
   }
 
-  /** Schedules the copies that a fault makes. Each counts as an effect when it is handled; after the heal none is delivered. */
+  /**
+   * Schedules the copies that a fault makes. Each copy counts as an effect when it is handled. After the heal, no copy is
+   * delivered.
+   */
   private copy(event: ScheduledEvent, copies: NonNullable<Fate["copies"]>): void {
     const { loop } = this.deps;
     const byzantine = this.createByzantine();
@@ -284,7 +287,7 @@ export class Transport {
     this.streams?.nodeCrashed(node, [by], cause);
   }
 
-  /** Closes the connections of a node that stays up, whose process has ended by itself. New ones follow. */
+  /** Closes the connections of a node that stays up, whose process has ended by itself. New connections are then opened. */
   resetConnections(node: NodeIdentity): void {
     this.streams?.nodeCrashed(node, [], 0);
     this.streams?.nodeStarted(node);
@@ -343,7 +346,10 @@ export class Transport {
     for (const { waiting } of this.network.healAll()) this.deliverSoon(waiting);
   }
 
-  /** To be called when every node runs again: streams send again what was lost, and half-open ends learn of it. */
+  /**
+   * To be called when every node runs again: streams retransmit the lost messages, and half-open ends learn that their connection
+   * is closed.
+   */
   healStreams(): void {
     this.streams?.heal();
   }

@@ -1,4 +1,7 @@
-/** The handler that is running: whose it is, which effects it has recorded, and what ends the run when it breaks the contract. */
+/**
+ * The handler that is running: which node it belongs to, which effects it has recorded, and what ends the run when it breaks the
+ * contract.
+ */
 
 import { DiskError, type NodeId, type ViolationData } from "../../protocol.ts";
 import { type Effects, effectKind } from "../contract/effects.ts";
@@ -93,7 +96,7 @@ export class ActiveHandler {
   /** The handler threw. A disk error makes the process die once its effects so far are applied; anything else ends the run. */
   threw(node: SimNode, error: unknown, site?: string, check?: string): void {
     leaveHandler();
-    // It ended the run where it was thrown.
+    // The error already ended the run when it was thrown.
     if (error instanceof ContractError) return;
     if (error instanceof DiskError) {
       this.effects.add(effectKind.die, error, undefined, 0, 0);
@@ -114,7 +117,7 @@ export class ActiveHandler {
     return handlerLabel(this.kind, this.subject);
   }
 
-  /** The label of the handler whose code is running. After an `await`, that is not the one of the current event. */
+  /** The label of the handler whose code is running. After an `await`, this is not the handler of the current event. */
   taskLabel(): string {
     const { kind, subject } = this.task ?? this;
     return handlerLabel(kind, subject);
@@ -135,7 +138,10 @@ export class ActiveHandler {
     this.refusal ??= describeCaughtRefusal(node.id, this.taskLabel(), error);
   }
 
-  /** Unless the refusal has ended the run as a violation, the node has caught it. What it does then says nothing about its real behaviour. */
+  /**
+   * Unless the refusal has ended the run as a violation, the node has caught the error. What the node does afterwards says
+   * nothing about its real behaviour.
+   */
   endAfterRefusal(): void {
     this.endWithoutVerdict(this.refusal!);
     this.refusal = undefined;
@@ -171,7 +177,7 @@ export class ActiveHandler {
       .join("\n");
   }
 
-  /** The run was judged. Whoever uses ctx from now on does so in a promise or a callback that outlived it. */
+  /** Marks the run as judged. Any later use of ctx comes from a promise or a callback that outlived the run. */
   close(): void {
     this.closed = true;
   }

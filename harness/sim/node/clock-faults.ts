@@ -26,7 +26,7 @@ interface ArmedJump {
   readonly id: FaultId;
   readonly node: SimNode;
   readonly byUs: number;
-  /** Whether it falls before the n-th of these readings. */
+  /** Whether the jump falls before the n-th of these readings. */
   readonly falls: (n: number) => boolean;
   /** The number of the event in which the node last read its clock. */
   event: number;

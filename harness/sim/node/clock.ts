@@ -36,7 +36,10 @@ export class NodeClock {
     return this.elapsedUs(trueUs) + this.wallAheadUs;
   }
 
-  /** The true time at which the stopwatch will show `elapsedUs`, if its rate stays. One that stands still will never show it. */
+  /**
+   * The true time at which the stopwatch will show `elapsedUs`, if its rate does not change. A stopwatch that stands still never
+   * reaches a later value.
+   */
   trueAt(elapsedUs: number): number {
     if (this.ratePpm <= standsStill) return elapsedUs <= this.elapsedThenUs ? this.sinceUs : neverUs;
     return this.sinceUs + Math.max(0, Math.ceil(((elapsedUs - this.elapsedThenUs) * 1_000_000) / (1_000_000 + this.ratePpm)));
@@ -60,7 +63,7 @@ export class NodeClock {
     this.bootWallUs = this.wallUs(trueUs);
   }
 
-  /** Sets the drift of both clocks, or a separate one for the wall clock. */
+  /** Sets the drift of both clocks, or a separate drift for the wall clock. */
   setRate(trueUs: number, ppm: number, wallPpm = ppm): void {
     const wallUs = this.wallUs(trueUs);
     this.elapsedThenUs = this.elapsedUs(trueUs);

@@ -1,4 +1,4 @@
-/** What every method of ctx checks: that its handler is running, and that what it is given is plain data. */
+/** What every method of ctx checks: that its handler is running, and that its arguments are plain data. */
 
 import type { NodeId, ViolationData } from "../../protocol.ts";
 import { leaveHandler } from "../contract/guards.ts";
@@ -6,7 +6,7 @@ import { freezeAndHash, NotPlain } from "../contract/plain.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { SimNode } from "./node.ts";
 
-/** The signatures in baselines are made from these words, so they stay. */
+/** The signatures in baselines are made from these words, so the words must not change. */
 const outside = "outside a handler (in the constructor, in a promise or in a callback)";
 
 export class ContextChecks {

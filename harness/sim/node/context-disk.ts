@@ -19,7 +19,7 @@ export class ContextDisk implements Disk {
   protected readonly faults: DiskFaults;
   protected readonly node: SimNode;
   private readonly logs = new Map<string, ContextLog>();
-  /** The records that were read or written since a restart. They are kept only beside a trace. */
+  /** The records that were read or written since a restart. They are kept only in a traced run. */
   protected readonly touched: Set<string> | undefined;
 
   constructor(context: WaitingContext, handler: ActiveHandler, faults: DiskFaults, node: SimNode) {

@@ -1,4 +1,7 @@
-/** The methods of ctx that return a promise: rpc, sleep and disk.flush. A timer or a message of the same incarnation settles each. */
+/**
+ * The methods of ctx that return a promise: rpc, sleep and disk.flush. A timer or a message of the same incarnation settles each
+ * promise.
+ */
 
 import { type Ms, type NodeId, type RpcOptions, RpcTimeoutError } from "../../protocol.ts";
 import { withOwnBytes } from "../contract/bytes.ts";
@@ -119,7 +122,7 @@ export class ContextWaits {
     else send(result);
   }
 
-  /** A response has arrived. It is dropped if it is a copy, comes too late, or is meant for an earlier incarnation. */
+  /** A response has arrived. The response is dropped if it is a copy, comes too late, or is meant for an earlier incarnation. */
   receive(response: unknown, envelope: Envelope): void {
     const { timers, promises, handler } = this.deps;
     const call = this.calls.get(envelope.id);
@@ -144,7 +147,7 @@ export class ContextWaits {
     const { effects, record } = handler;
     effects.add(effectKind.flush, flush, undefined, 0, 0);
     if (flush.returnsEarly) resolve();
-    // The timer is no effect, so that the wait ends even if a mutation leaves the flush out.
+    // The timer is not an effect, so that the wait ends even if a mutation leaves the flush out.
     timers.set(node, flush.name, flush, 0, 0, record, effects.sites?.[effects.count - 1]);
     return promise;
   }

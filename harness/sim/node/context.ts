@@ -152,7 +152,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     return this.#waits;
   }
 
-  /** What takes the node's calls of Date, setTimeout and the like. Undefined for a hosted program. */
+  /** The object that handles the node's calls of Date, setTimeout and the like. Undefined for a hosted program. */
   get ambient(): Ambient | undefined {
     if (this.deps.promises.servesProtocol) this.#ambient ??= new Ambient(new Incarnation(this, this.deps, this.node));
     return this.#ambient;
@@ -297,7 +297,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   }
 
   breach(violation: Parameters<MachineContext["breach"]>[0]): void {
-    // An effect, so that the trace has what the process printed before.
+    // This is an effect, so that the trace contains what the process printed before the breach.
     this.handler.effects.add(effectKind.breach, violation, undefined, 0, 0);
   }
 
@@ -402,7 +402,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     return node;
   }
 
-  /** @throws ContractError when it is no request, such as only its id or its op */
+  /** @throws ContractError when the argument is not a request, such as only its id or its op */
   private idOf(request: Request | undefined, call: string): string {
     if (typeof request?.client === "string") return request.id;
     const sentence = `called ${call} without a request; pass the whole object that onRequest received`;

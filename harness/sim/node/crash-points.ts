@@ -19,13 +19,13 @@ const observed: ReadonlySet<number> = new Set([
   effectKind.flush,
 ]);
 
-/** Whether a handler with such an effect is one that `between: persists` waits for. */
+/** Whether a handler with such an effect is a handler that `between: persists` waits for. */
 export const isPersisting = (kind: number): boolean => kind === effectKind.disk || kind === effectKind.flushEnds;
 
 const isAction = (kind: number): boolean => !observed.has(kind);
 const isLog = (kind: number): boolean => kind === effectKind.log;
 
-/** The indexes of each two successive actions. A crash between them makes a difference. */
+/** The indexes of each pair of successive actions. A crash between them makes a difference. */
 export function placesToCrash({ kinds, count }: Effects): { previous: number; next: number }[] {
   const places: { previous: number; next: number }[] = [];
   let previous = -1;
@@ -52,7 +52,7 @@ export function effectsBefore(kinds: readonly number[], point: Point): number | 
 
 /**
  * The point that follows `after` effects of a handler. Undefined if a crash at that point would
- * miss this call of the handler, or would have fallen in one of the calls that it has `passed`.
+ * miss this call of the handler, or would have fallen in one of the calls that the crash has `passed`.
  */
 export function pointAfter(kinds: readonly number[], after: number, passed: readonly (readonly number[])[]): Point | undefined {
   const applied = kinds.slice(0, after).filter((kind) => !isLog(kind));

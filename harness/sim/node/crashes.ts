@@ -1,4 +1,4 @@
-/** Crashes nodes: discards what a crash destroys, and notifies those that observe it. */
+/** Crashes nodes: discards what a crash destroys, and notifies the observers of the crash. */
 
 import type { DiskError } from "../../protocol.ts";
 import { below, type CurrentRoots, finish, hashText, mix } from "../core/chance.ts";
@@ -27,13 +27,13 @@ export interface CrashPlace {
 /** How a crash came about, for the trace. */
 export interface CrashReason {
   readonly by: FaultId;
-  /** The trace record that led to it. */
+  /** The trace record that led to the crash. */
   readonly cause?: number;
-  /** When it fell between two effects. */
+  /** Set if the crash fell between two effects. */
   readonly place?: CrashPlace | undefined;
   readonly point?: ActionPlace | undefined;
   readonly site?: string | undefined;
-  /** The disk error that it died of. */
+  /** The disk error that the process died of. */
   readonly why?: string;
 }
 
@@ -72,7 +72,7 @@ export class Crashes {
     if (place === undefined) site ??= witness?.waitingSite();
     // A crash at a step tears the same writes when shrinking moves that step to another time.
     const occasion = this.deps.steps.fired.has(by) ? hashText(by) : undefined;
-    // A Linux server nearly always has unsynced writes, such as those of its log.
+    // A Linux server nearly always has unsynced writes, such as the writes to its log.
     const isExposed = witness === undefined && node.disk.isExposed;
     const loss = {
       ...diskFaults.crash(node, occasion),
@@ -107,7 +107,10 @@ export class Crashes {
     node.terminating?.ended(by);
   }
 
-  /** Kills the process on a machine that stays up, after `applied` effects of its last handler: what it has written is still there. */
+  /**
+   * Kills the process on a machine that stays up, after `applied` effects of its last handler: everything that the process has
+   * written is kept.
+   */
   endProcess(node: SimNode, reason: CrashReason, applied = reason.place?.after ?? Number.POSITIVE_INFINITY): void {
     if (applied < Number.POSITIVE_INFINITY) node.disk.withdraw();
     // A paused machine may not have carried out its last restart yet, which this kill overtakes.
@@ -149,7 +152,10 @@ export class Crashes {
     return record;
   }
 
-  /** What has arrived over the connections of a process is lost with them, and never reaches the next process. */
+  /**
+   * Messages that have arrived over the connections of a process are lost with those connections, and never reach the next
+   * process.
+   */
   dropUnread(node: SimNode): void {
     const { transport } = this.deps;
     node.waiting = node.waiting.filter((event) => {

@@ -43,14 +43,14 @@ interface Dependencies {
   readonly recorder: Recorder;
   readonly faultEffects: FaultEffects;
   readonly monitors: Monitors;
-  /** How much durable state faults may destroy, unless a fault goes beyond it; undefined: any. */
+  /** How much durable state faults may destroy, unless a fault sets `beyond`. Undefined means that there is no limit. */
   readonly tolerance: () => Tolerance | undefined;
 }
 
 export class DiskFaults {
-  /** Servers whose durable state was destroyed, by how. */
+  /** Servers whose durable state was destroyed, by the kind of destruction. */
   readonly destroyed: Readonly<Record<Destruction, Set<NodeId>>> = { wiped: new Set(), forgets: new Set(), damaged: new Set() };
-  /** Those of them with a file whose bytes were changed. They may refuse to work. */
+  /** The servers in `destroyed` that have a file whose bytes were changed. They may refuse to work. */
   readonly withDamagedFiles = new Set<NodeId>();
   /** The roles of the servers in `destroyed`. */
   private readonly roles = new Map<NodeId, string>();
@@ -80,7 +80,7 @@ export class DiskFaults {
     disk.updateSound();
   }
 
-  /** Errors are over; what is destroyed stays so. */
+  /** Ends all disk errors. Destroyed data stays destroyed. */
   heal({ disk }: SimNode): void {
     disk.defects.clear();
     disk.updateSound();
@@ -105,7 +105,7 @@ export class DiskFaults {
     return by === undefined ? undefined : new FaultyDiskError(by, kind, record);
   }
 
-  /** Counts an effect for each fault of this kind, and returns the first. */
+  /** Counts an effect for each fault of this kind, and returns the first such fault. */
   strike({ disk }: SimNode, kind: DiskFault["kind"]): FaultId | undefined {
     let by: FaultId | undefined;
     for (const [id, defect] of disk.defects) {
@@ -148,7 +148,7 @@ export class DiskFaults {
     for (const { id, beyond } of liars) disk.pretendSync(id, beyond, name, cover);
   }
 
-  /** A sync has failed. As on Linux, what it could not write is not tried again. */
+  /** A sync has failed. As on Linux, the writes that failed are not retried. */
   failSync(node: SimNode, name: string, { by, isLost, path }: FailedSync, site?: string): void {
     const { recorder } = this.deps;
     node.disk.writeBack(node.code, this.deps.loop.nowUs);
@@ -218,7 +218,7 @@ export class DiskFaults {
     this.recordDestruction(id, node, "damaged", `has ${at} damaged`);
   }
 
-  /** `act` does the damage, and says what it was, if any. */
+  /** `act` does the damage and returns a description of it, or undefined if it damaged nothing. */
   damageFile(id: FaultId, node: SimNode, beyond: boolean, act: () => string | undefined): void {
     const says = this.isTolerated(node, "damaged", beyond) ? act() : undefined;
     if (says === undefined) return;
@@ -264,7 +264,7 @@ export class DiskFaults {
     this.markDestroyed(node, how);
     // Damage costs nothing until it is read.
     if (!node.isClient && how === "forgets") this.deps.monitors.node("onDataLoss", node.id);
-    // The length of the sentence is part of the digest, so rewording one changes the digests of saved runs.
+    // The length of the sentence is part of the digest, so rewording a sentence changes the digests of saved runs.
     recorder.addToDigest(digestKind.destroyed, node.key, says.length);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id });
   }
@@ -277,7 +277,7 @@ export class DiskFaults {
     this.roles.set(id, role);
   }
 
-  /** Whether the tolerance allows to destroy this node's state. Clients' disks are not limited. */
+  /** Whether the tolerance allows destroying this node's state. Clients' disks are not limited. */
   isTolerated(node: SimNode, how: Destruction, beyond: boolean): boolean {
     const tolerance = this.deps.tolerance();
     if (beyond || node.isClient || tolerance === undefined) return true;

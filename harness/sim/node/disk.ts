@@ -1,9 +1,9 @@
 /**
- * A node's disk: what the node reads, what is durable, and what survives of the rest after a crash.
+ * A node's disk: what the node reads, what is durable, and which unsynced writes survive after a crash.
  *
- * The fault model: a write is durable once a sync has covered it. A crash keeps or loses each unsynced write, and may tear the last append to
- * a log. Only the faults in disk-faults.ts harm synced data: a sync that lies, bit rot, a wipe, and the return to an older copy. The file system
- * of a machine decides the fate of its own unsynced writes; see hosts/machine/disk/.
+ * The fault model: a write is durable once a sync has covered it. A crash keeps or loses each unsynced write, and may tear the
+ * last append to a log. Only the faults in disk-faults.ts harm synced data: a sync that lies, bit rot, a wipe, and the return to
+ * an older copy. The file system of a machine decides the fate of its own unsynced writes; see hosts/machine/disk/.
  */
 
 import type { Torn } from "../../protocol.ts";
@@ -71,7 +71,7 @@ export interface Loss {
   readonly damaged?: readonly string[];
 }
 
-/** An unsynced write, and its place among the others. */
+/** An unsynced write, and its place among the other unsynced writes. */
 interface Pending {
   readonly write: DiskWrite;
   readonly order: number;
@@ -92,35 +92,38 @@ export class SimDisk {
   private durable = empty();
   private view = empty();
   private recent: DiskWrite[] = [];
-  /** Older unsynced writes by name, with their order, so that the sync of one file does not look at those of the others. */
+  /** Older unsynced writes by name, with their order, so that the sync of one file does not look at the writes of other files. */
   private readonly sorted = new Map<string, Pending[]>();
   private sortedCount = 0;
   private order = 0;
-  /** Those of `pending` that have a `WriteOrder`. */
+  /** The writes in `pending` that have a `WriteOrder`. */
   private readonly ordered = new Set<DiskWrite>();
-  /** What faults do to it now: see disk-faults.ts. */
+  /** The faults that currently affect the disk: see disk-faults.ts. */
   readonly defects = new Map<FaultId, DiskFault>();
-  /** No fault affects it, and nothing on it is damaged: reads and syncs need no further checks. */
+  /** True if no fault affects the disk and nothing on it is damaged, so that reads and syncs need no further checks. */
   sound = true;
-  /** Those of `pending` that a sync has only pretended to make durable, by which faults, and whether those may exceed the tolerance. */
+  /**
+   * The writes in `pending` that a sync has only pretended to make durable. `liars` has the responsible faults, and whether each
+   * may exceed the tolerance.
+   */
   private readonly feigned = new Set<DiskWrite>();
   readonly liars = new Map<FaultId, boolean>();
   private damaged = false;
   private isReleased = false;
   /** The writes that were unsynced when the system became ready. */
   private fromStartUp: ReadonlySet<DiskWrite> | undefined;
-  /** A crash has lost data while one of them was still unsynced. */
+  /** A crash has lost data while a write of `fromStartUp` was still unsynced. */
   cutsFirstStart = false;
   /** An earlier durable state, and every write that became durable since. Kept only if a fault may set the disk back. */
   private past: { readonly start: Contents; readonly since: { readonly atUs: number; readonly write: DiskWrite }[] } | undefined;
 
-  /** While it is set, it collects the trace records of the writes that become durable. */
+  /** While this field is set, it collects the trace records of the writes that become durable. */
   committedRecords: number[] | undefined;
 
   /** The last write that was unsynced when the node sent a message. */
   private exposed: DiskWrite | undefined;
 
-  /** The node sends a message, which may tell of its unsynced writes. */
+  /** The node sends a message, which may reveal its unsynced writes. */
   expose(): void {
     this.exposed = this.recent.at(-1) ?? this.exposed;
   }
@@ -198,8 +201,8 @@ export class SimDisk {
   }
 
   /**
-   * `name`: only what was written to this record or log, without the last `later` writes, and what is ordered before that. A `cover`
-   * decides instead.
+   * With `name`, syncs only the writes to this record or log, except the last `later` writes, and the writes that are ordered
+   * before them. If `cover` is given, it chooses the writes instead.
    */
   sync(nowUs = 0, name?: string, later = 0, cover?: Cover): void {
     assertInvariant(later >= 0 && this.sortedCount >= 0, "the counts of unsynced writes are not negative");
@@ -225,7 +228,10 @@ export class SimDisk {
     this.clearPretended();
   }
 
-  /** Makes durable what a machine's kernel has written back by now. Only a loss of unsynced writes can show that, so it is done before one. */
+  /**
+   * Makes durable what a machine's kernel has written back by now. The write-back matters only when unsynced writes are lost, so
+   * it is applied just before such a loss.
+   */
   writeBack(machine: Pick<MachineNode, "writtenBack"> | undefined, nowUs: number): void {
     if (machine?.writtenBack === undefined) return;
     const honest = this.pending.filter((write) => !this.feigned.has(write));
@@ -309,7 +315,7 @@ export class SimDisk {
     return this.feigned.size;
   }
 
-  /** Makes those writes durable after all. */
+  /** Makes the writes that a sync had pretended to cover durable after all. */
   keepPretended(nowUs: number): void {
     this.commitAll((write) => this.feigned.has(write), nowUs);
   }
@@ -329,7 +335,7 @@ export class SimDisk {
     return this.recent.length + this.sortedCount;
   }
 
-  /** Whether nothing on it is durable. */
+  /** Whether nothing on the disk is durable. */
   get isEmpty(): boolean {
     if (this.durable.records.size > 0) return false;
     for (const log of this.durable.logs.values()) if (log.length > 0) return false;
@@ -337,9 +343,9 @@ export class SimDisk {
   }
 
   /**
-   * Decides for each unsynced write whether it survives. A surviving append may be torn, if it is the last one of its log. Writes that a
-   * sync only pretended to make durable are lost. `nextRandom(i)` is an unsigned 32-bit number for the i-th write. `tornBy`: the fault that
-   * tears the last one. A machine's file system decides instead, through `diskCrash` and `remainsOf`.
+   * Decides for each unsynced write whether it survives. A surviving append may be torn, if it is the last append to its log.
+   * Writes that a sync only pretended to make durable are lost. `nextRandom(i)` is an unsigned 32-bit number for the i-th write.
+   * `tornBy`: the fault that tears the last write. A machine's file system decides instead, through `diskCrash` and `remainsOf`.
    */
   crash(
     nextRandom: (i: number) => number,
@@ -419,14 +425,14 @@ export class SimDisk {
     for (const write of this.pending) apply(this.view, write);
   }
 
-  /** What the applied writes have made of the disk. It does not change with later ones. */
+  /** Returns the contents of the disk after the applied writes. Later writes do not change the snapshot. */
   snapshot(): DiskContents {
     const contents = copyContents(this.durable);
     for (const write of this.pending) apply(contents, write);
     return { read: (name) => contents.records.get(name), log: (name) => logOf(contents, name) };
   }
 
-  /** Drops its contents when the run is over. */
+  /** Drops the disk's contents when the run is over. */
   release(): void {
     for (const { records, logs } of [this.durable, this.view]) {
       records.clear();
@@ -448,7 +454,7 @@ export class SimDisk {
     this.updateSound();
   }
 
-  /** Keeps the history of durable writes from now on, for `goBack`. */
+  /** Keeps the history of durable writes from now on, for `rollBack`. */
   remember(): void {
     this.past ??= { start: copyContents(this.durable), since: [] };
   }
@@ -471,8 +477,8 @@ export class SimDisk {
   }
 
   /**
-   * Damages a durable value, in `record` or anywhere, and returns its place; undefined when there is nothing to damage. The choice
-   * depends on names, so one record more or less seldom changes it.
+   * Damages a durable value, in `record` or anywhere, and returns its place; undefined when there is nothing to damage. The
+   * choice depends on names, so one record more or less seldom changes the choice.
    */
   rot(key: number, by: FaultId, record?: string): Spot | undefined {
     const { records, logs } = this.durable;
@@ -515,7 +521,7 @@ export class SimDisk {
   }
 }
 
-/** The element with the smallest hash. Removing another one does not change the choice. */
+/** The element with the smallest hash. Removing another element does not change the choice. */
 function pickByHash<T>(list: readonly T[], hash: (one: T) => number): T | undefined {
   let best: T | undefined;
   let min = Number.POSITIVE_INFINITY;

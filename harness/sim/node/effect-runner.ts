@@ -60,7 +60,10 @@ interface DueCrash {
 }
 
 export class EffectRunner {
-  /** The node whose effects are being applied, and how many are: where a crash falls that a fault causes at this moment. */
+  /**
+   * The node whose effects are being applied, and how many have been applied. A crash that a fault causes at this moment falls at
+   * this position.
+   */
   position: { readonly node: SimNode; readonly place: CrashPlace; readonly cause: number } | undefined = undefined;
   /** The goals that were reached. */
   readonly goals = new Set<string>();
@@ -249,14 +252,14 @@ export class EffectRunner {
   /** Starts the faults that wait for this moment. False when the node cannot continue with its effects now. */
   private passMoment(node: SimNode, effects: Effects, i: number, at: Side, cause: number): boolean {
     const moment = momentOf(effects.kinds[i]!, effects.subjects[i], effects.details[i], effects.numbers[i]!);
-    // The moment before a slow sync was when it began.
+    // For a slow sync, the "before" moment has already passed when the sync began.
     if (moment === undefined || (at === "before" && effects.kinds[i] === effectKind.synced)) return true;
     const next = at === "before" ? i : i + 1;
     if (effects.isJoined(next)) return true;
     return this.interrupt(node, effects, next, cause, this.dueAt(node, at, moment.what, moment.name));
   }
 
-  /** What begins the faults that wait for a moment; undefined if none does. */
+  /** Returns a function that begins the faults that wait for a moment, or undefined if no fault waits for it. */
   private dueAt(node: SimNode, at: Side, what: MomentWord, name: string): (() => void) | undefined {
     const { watches } = this.deps;
     const due = watches.due(node, at, what, name);
@@ -275,14 +278,14 @@ export class EffectRunner {
       if (node.killedBy !== undefined) {
         const by = node.killedBy;
         node.killedBy = undefined;
-        // Another fault of the same moment may have cut its power.
+        // Another fault of the same moment may have cut the node's power.
         if (node.up) crashes.endProcess(node, { by, cause, place });
         return false;
       }
     }
     if (loop.stop !== undefined || node.incarnation !== incarnation || !node.up) return false;
     if (!node.isHalted) return true;
-    // It continues with the next effect when it is resumed.
+    // The node continues with the next effect when it is resumed.
     if (next < effects.count) {
       this.deps.faultEffects.countAll(node.pausedBy);
       this.postpone(node, effects.rest(next), cause, 0);
@@ -307,7 +310,7 @@ export class EffectRunner {
       const own = kinds.slice(0, count);
       if (where === "persists" && !own.some(isPersisting)) continue;
       if (where === "sends" && !own.includes(effectKind.send)) continue;
-      // The end of a flush is a place in this work too, but in another handler.
+      // The end of a flush is also a crash point of this work, but it belongs to another handler.
       if (
         where !== "sends" &&
         own.includes(effectKind.flush) &&
@@ -402,7 +405,10 @@ export class EffectRunner {
     recorder.record(node.id, cause, { kind: "sync", ...(later > 0 && { later }) }, site);
   }
 
-  /** A skipped write or sync counts in the digest like a real one, so a digest differs only by what follows from the mutation. */
+  /**
+   * A skipped write or sync counts in the digest like a real write or sync, so a digest differs only by what follows from the
+   * mutation.
+   */
   private skip(node: SimNode, effect: SkippedEffect, cause: number, site: string | undefined): void {
     const { recorder, mutation } = this.deps;
     const message = mutation!.recordSkipped(node, effect);

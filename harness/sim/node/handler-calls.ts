@@ -114,7 +114,7 @@ export class HandlerCalls {
   /** A fault has stopped the node just before it could handle the message. */
   private putBack(node: SimNode, event: ScheduledEvent): void {
     const { transport, faultEffects } = this.deps;
-    // A datagram may as well be in transit still. A stream has handed its message over, and would not send it again.
+    // A datagram can be treated as still in transit. A stream has already handed its message over, and would not retransmit it.
     if (!transport.isOnStream(event.from!, node, event.channel)) transport.arrive(event);
     else if (!node.up) transport.drop(event, "down");
     else {
@@ -123,7 +123,7 @@ export class HandlerCalls {
     }
   }
 
-  /** The node is awake and free, so it serves its metrics. Its own code knows nothing of that. */
+  /** The node is awake and free, so it serves its metrics. The node's own code does not see the scrape. */
   private respondToScrape(node: SimNode, { from, subject: message, hash, cause }: ScheduledEvent): void {
     const { recorder, transport, loop } = this.deps;
     loop.events++;
@@ -195,7 +195,7 @@ export class HandlerCalls {
     return code.onRequest === undefined ? this.missing(node, "onRequest") : code.onRequest(request);
   }
 
-  /** The message is a call of ctx.rpc, or the response to one. */
+  /** The message is a call of ctx.rpc, or the response to such a call. */
   private handleRpc(node: SimNode, from: SimNode, message: unknown): void {
     const envelope = envelopeOf(message)!;
     const { waits } = node.context as WaitingContext;
@@ -335,7 +335,10 @@ export class HandlerCalls {
     this.call(node, handlerKind.timer, name, cause, () => settle());
   }
 
-  /** It is a handler without code, so that faults can fall before and after its sync. In the trace, that follows from the call of flush. */
+  /**
+   * Completing a flush is a handler without code, so that faults can fall before and after its sync. In the trace, the cause of
+   * the sync is the call of flush.
+   */
   private completeFlush(node: SimNode, { cause, site }: Timer, flush: Flush): void {
     const { effects } = this.deps.handler;
     this.call(node, handlerKind.timer, flush.name, cause, () => {
@@ -354,7 +357,10 @@ export class HandlerCalls {
     });
   }
 
-  /** One call from its beginning to its end. Messages and timers spell it out, as it happens for each event. */
+  /**
+   * Runs one handler call from beginning to end. The code for messages and timers repeats these steps inline, because it runs for
+   * each event.
+   */
   private call(node: SimNode, kind: number, subject: unknown, cause: number, run: (code: MachineNode) => unknown): void {
     const { handler } = this.deps;
     handler.begin(node, kind, subject);
@@ -367,7 +373,10 @@ export class HandlerCalls {
     this.end(node, result, cause);
   }
 
-  /** An event has arrived for which the node has no handler. JavaScript may lack onMessage too, or misspell it. */
+  /**
+   * An event has arrived for which the node has no handler. A node that is written in JavaScript may also lack onMessage, or
+   * misspell it.
+   */
   private missing({ id, role }: SimNode, call: "onRequest" | "onMessage" | "onTimer" | "onOrder" | "onMembershipChange"): never {
     const { handler } = this.deps;
     const subject = String(handler.subject);
@@ -381,7 +390,10 @@ export class HandlerCalls {
     throw handler.breakContract(sentences[call], "handler-missing", { call, node: id, role, subject });
   }
 
-  /** Copies the state for the trace. The places in it are new to a watcher of stale writes if the last handler has made them. */
+  /**
+   * Copies the state for the trace. The watcher of stale writes also receives the state, because the last handler may have
+   * created new places in it.
+   */
   private show(node: SimNode, state: unknown): unknown {
     const { staleWrites } = this.deps.handler;
     staleWrites?.watch(node.code, node.context);

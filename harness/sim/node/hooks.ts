@@ -25,7 +25,7 @@ export interface OperationHooks {
   recordSender(client: NodeIdentity, sender: NodeIdentity, message: unknown): void;
   /** The client sends a request to this server. */
   recordReceiver(client: NodeIdentity, receiver: NodeIdentity): void;
-  /** A client's handler has stated an outcome. */
+  /** A client's handler has reported an outcome. */
   recordCompletion(client: NodeIdentity, completion: Completion): void;
   onClientStarted(node: NodeIdentity): void;
   /** `cause`: the crash's record in the trace. */
@@ -37,7 +37,7 @@ export interface MutationHooks {
   handlerBegins(node: SimNode): void;
   /** The handler has returned, and its effects are about to be applied. */
   handlerReturned(): void;
-  /** It is the turn of an effect that the mutation left out. Returns a sentence for the trace. */
+  /** Called when an effect that the mutation left out would have been applied. Returns a sentence for the trace. */
   recordSkipped(node: SimNode, effect: SkippedEffect): string;
   /** The disk has not lost anything yet. */
   beforeCrash(node: SimNode): void;

@@ -89,8 +89,9 @@ export class Inbox {
   }
 
   /**
-   * Handles what waited: first what arrived while the node was paused or busy, in that order, then the timers that became due during a
-   * pause. Timers of a busy node wait among the messages: otherwise a node with more messages than it can handle would never see one.
+   * Handles what waited: first what arrived while the node was paused or busy, in that order, then the timers that became due
+   * during a pause. Timers of a busy node wait among the messages: otherwise a node with more messages than it can handle would
+   * never see a timer.
    */
   private drain(node: SimNode): void {
     const { loop, calls } = this.deps;

@@ -4,7 +4,10 @@ import type { Node } from "../../protocol.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import type { SimNode } from "./node.ts";
 
-/** Returns what `read` makes of the node's `inspect()` at the true time `atUs`, and throws what they throw. `read` may run getters of the node's objects. */
+/**
+ * Calls `read` with the result of the node's `inspect()` at the true time `atUs`, and returns what `read` returns. Errors of both
+ * functions propagate. `read` may run getters of the node's objects.
+ */
 export function inspect<T>(node: SimNode, atUs: number, read: (state: unknown) => T): T {
   node.inspectingAtUs = atUs;
   node.inspectReadClock = false;

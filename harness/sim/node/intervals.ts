@@ -7,7 +7,7 @@ import { inspect } from "./inspect.ts";
 import type { SimNode } from "./node.ts";
 
 export class Intervals {
-  /** The nodes that have run a handler since the last interval, or whose `inspect()` read a clock in it. */
+  /** The nodes that have run a handler since the last interval, or whose `inspect()` read a clock during that interval. */
   private changing = new Map<string, SimNode>();
   private readonly monitors: Monitors;
   private readonly hasOwnClients: boolean;

@@ -76,7 +76,7 @@ export class Lifecycle {
     return true;
   }
 
-  /** Of the servers with start offsets, only one restarts in each millisecond. For the others, `retry` is called later. */
+  /** Of the servers with start offsets, only one restarts in each millisecond. For the other servers, `retry` is called later. */
   private waitsForTurn(node: SimNode, retry: () => void): boolean {
     const { loop } = this.deps;
     if (node.startOffsetUs === undefined) return false;
@@ -124,7 +124,7 @@ export class Lifecycle {
     return true;
   }
 
-  /** Crashes the node, and starts it never again. */
+  /** Crashes the node, and never starts it again. */
   stopForGood(id: FaultId, node: SimNode): void {
     node.stoppedForGood = true;
     this.crash(id, node);
@@ -145,7 +145,7 @@ export class Lifecycle {
     node.armed.push(armed);
   }
 
-  /** Ends the process on a machine of an app. False when none runs. */
+  /** Ends the process on a machine of an app. Returns false if no process is running. */
   kill(id: FaultId, node: SimNode): boolean {
     if (!this.hasProcess(node)) return false;
     const { crashes, effectRunner, faultEffects, inbox } = this.deps;
@@ -161,7 +161,10 @@ export class Lifecycle {
     return true;
   }
 
-  /** Ends one container of a machine with `isSupervised`. False when it does not run, or a fault has already stopped the node. */
+  /**
+   * Ends one container of a machine with `isSupervised`. Returns false if the container is not running, or a fault has already
+   * stopped the node.
+   */
   killContainer(id: FaultId, node: SimNode, meaning: ContainerKill): boolean {
     if (!this.hasProcess(node) || node.terminating !== undefined || !node.code!.mayKill!(meaning)) return false;
     const { crashes, faultEffects } = this.deps;
@@ -208,7 +211,7 @@ export class Lifecycle {
     return true;
   }
 
-  /** Starts the process again that was killed. False when none was. */
+  /** Restarts the process that was killed. Returns false if no process was killed. */
   startProcess(node: SimNode): boolean {
     if (!node.up || !node.killed || node.stoppedForGood) return false;
     if (this.waitsForTurn(node, () => this.startProcess(node))) return true;
@@ -261,7 +264,7 @@ export class Lifecycle {
     this.queueOrder(node, { order, by: id });
   }
 
-  /** Gives an order in an event of its own, as the fault may begin in the middle of a handler. */
+  /** Gives an order in a separate event, as the fault may begin in the middle of a handler. */
   queueOrder(node: SimNode, order: Order): void {
     const { loop } = this.deps;
     loop.push(loop.nowUs, {

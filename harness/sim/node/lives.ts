@@ -1,4 +1,7 @@
-/** Records the lives of the servers in a run with local requests, and holds what its world knows about them as replicas. */
+/**
+ * Records the lives of the servers in a run with local requests, and holds what the run's world knows about the servers as
+ * replicas.
+ */
 
 import type { NodeId } from "../../protocol.ts";
 import type { EventLoop } from "../core/loop.ts";
@@ -11,13 +14,19 @@ type ThrottleReason = "hidden" | "slow" | "clock" | `disk ${FaultId}`;
 export class Lives {
   /** In the order of time. */
   readonly events: LifeEvent[] = [];
-  /** The group of servers that share their storage with this one, such as the tabs of a browser's profile. A world with such groups replaces it. */
+  /**
+   * Returns the group of servers that share their storage with this server, such as the tabs of a browser's profile. A world with
+   * such groups replaces this function.
+   */
   profileOf: (node: NodeId) => string | undefined = () => undefined;
-  /** Whether a server is meant to stay away after the heal, as a closed tab is. Its profile must keep another. A world may replace it. */
+  /**
+   * Whether a server is meant to stay unavailable after the heal, like a closed tab. Its profile must keep another server. A
+   * world may replace this function.
+   */
   staysClosed: (node: NodeId) => boolean = () => false;
   /**
-   * A world may supply it: closes all replicas in order, and opens them again. It is called outside any handler, and may run the cluster.
-   * It must not return before the old processes have ended or stopped taking requests.
+   * Closes all replicas in an orderly way, and opens them again. A world may supply this function. It is called outside any
+   * handler, and may run the cluster. It must not return before the old processes have ended or stopped taking requests.
    */
   reopen: (() => void) | undefined = undefined;
   private readonly loop: EventLoop;
@@ -32,7 +41,7 @@ export class Lives {
     if (!isClient) this.events.push({ node: id, atUs: this.loop.nowUs, change });
   }
 
-  /** A node is throttled as long as it has any reason. */
+  /** A node is throttled as long as it has at least one throttle reason. */
   setThrottled(node: NodeIdentity, reason: ThrottleReason, isThrottled: boolean): void {
     const reasons = this.throttles.get(node.id) ?? new Set();
     this.throttles.set(node.id, reasons);

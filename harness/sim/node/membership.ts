@@ -29,7 +29,7 @@ export function createNodes(
 interface Dependencies {
   readonly nodes: readonly SimNode[];
   readonly servers: readonly ServerSetup[];
-  /** Whether clients are the protocol's own. Only those understand messages and take no orders. */
+  /** Whether the clients are the protocol's custom clients. Only custom clients understand messages, and they take no orders. */
   readonly hasOwnClients: boolean;
   readonly handler: ActiveHandler;
 }
@@ -45,13 +45,13 @@ export class Membership {
   private readonly handler: ActiveHandler;
   private readonly setups: readonly ServerSetup[];
   private readonly byName: ReadonlyMap<NodeId, SimNode>;
-  /** Kept, as every restart asks for them. */
+  /** Cached, because every restart needs the peers. */
   private readonly peers = new Map<NodeId, readonly NodeId[]>();
   /** The lists of servers that were given to default clients. They are updated in place. */
   private readonly hosts: { readonly role: string; readonly asked: NodeId[]; readonly spares: NodeId[] }[] = [];
-  /** The role whose members have changed, and its servers that clients ask now. */
+  /** The role whose members have changed, and its servers that clients now use. */
   private changed: { readonly role: string; readonly listed: readonly NodeId[] } | undefined;
-  /** Servers that clients no longer ask, unless there are no others. */
+  /** Servers that clients no longer use, unless there are no other servers. */
   avoided: ReadonlySet<NodeId> = new Set();
   private withdrawn: ReadonlySet<NodeId> = new Set();
 
@@ -69,7 +69,7 @@ export class Membership {
 
   /**
    * The node of this name. `call` is where it was named, for the error.
-   * @throws ContractError when there is none, and ends the run
+   * @throws ContractError when there is no such node, and ends the run
    */
   find(name: NodeId, call: string): SimNode {
     const node = this.byName.get(name);
@@ -94,7 +94,7 @@ export class Membership {
     return this.setups.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
   }
 
-  /** The servers that the default client asks, and those that it may be redirected to. */
+  /** The servers to which the default client sends requests, and the servers to which it may be redirected. */
   hostsFor({ role = this.setups[0]!.role }: ClientPolicy): Hosts {
     const asked = [...this.addressesOf(role)];
     const spares = this.othersThan(asked, role);
@@ -110,7 +110,10 @@ export class Membership {
     return others.length > 0 ? others : listed;
   }
 
-  /** Like `addressesOf`, but after the heal without the servers that are gone, unless there are no others. Default: the first role. */
+  /**
+   * Like `addressesOf`, but after the heal without the servers that are gone, unless there are no other servers. Default: the
+   * first role.
+   */
   remainingOf(role = this.setups[0]!.role): readonly NodeId[] {
     const listed = this.addressesOf(role);
     const remaining = listed.filter((server) => !this.withdrawn.has(server));
@@ -126,7 +129,7 @@ export class Membership {
       .map(({ id }) => id);
   }
 
-  /** The members of a role have changed: clients ask these servers from now on. */
+  /** The members of a role have changed: clients use these servers from now on. */
   setAddresses(role: string, listed: readonly NodeId[]): void {
     this.changed = { role, listed };
     for (const { asked, spares } of this.hosts.filter((hosts) => hosts.role === role)) {
@@ -140,7 +143,7 @@ export class Membership {
     return this.servers.filter((server) => this.role(server) === role && !asked.includes(server));
   }
 
-  /** Default clients ask these servers no more, unless there are no others. */
+  /** Default clients stop using these servers, unless there are no other servers. */
   withdraw(servers: ReadonlySet<NodeId>): void {
     this.withdrawn = servers;
     for (const { asked } of this.hosts) {
@@ -149,7 +152,7 @@ export class Membership {
     }
   }
 
-  /** The state of each server, for reports; null for one that is down. */
+  /** The state of each server, for reports; null for a server that is down. */
   inspect(atUs: number): Readonly<Record<NodeId, unknown>> {
     const servers = this.nodes.filter(({ isClient }) => !isClient);
     return Object.fromEntries(

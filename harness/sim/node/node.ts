@@ -18,15 +18,15 @@ export interface Order {
   readonly meaning?: MachineOrder;
   /** Given if the order is a request to add or remove a server. */
   readonly change?: Request<MembershipChange>;
-  /** Undefined: it is part of what a fault did before, and counts for nothing. */
+  /** Undefined if the order continues an earlier action of a fault. It then does not count as an effect. */
   readonly by: FaultId | undefined;
   /** For an order without `by`: the trace record of what the fault did. */
   readonly cause?: number;
 }
 
 /**
- * A node's timer of one name. Setting it again to a later time leaves its event in the queue, which moves itself on when it comes out. So
- * a heartbeat that resets an election timeout costs no queue operation.
+ * A node's timer of one name. Setting the timer again to a later time leaves its event in the queue, and the event reschedules
+ * itself when it is dequeued. So a heartbeat that resets an election timeout costs no queue operation.
  */
 export interface Timer {
   readonly name: string;
@@ -36,15 +36,18 @@ export interface Timer {
   armed: boolean;
   /** On the node's stopwatch. */
   dueElapsedUs: number;
-  /** When it is due in true time, and the sequence number assigned when it was set: its place in the queue. */
+  /**
+   * When the timer is due in true time, and the sequence number that it got when it was set. Together they are its position in
+   * the queue.
+   */
   dueUs: number;
   order: number;
-  /** Where its event is in the queue now; -1 without one. */
+  /** The current position of the timer's event in the queue, or -1 if no event is queued. */
   queuedUs: number;
   queuedOrder: number;
   cause: number;
   hash: number;
-  /** The line of source that set it; only beside a trace. */
+  /** The line of source that set the timer; only in a traced run. */
   site: string | undefined;
 }
 
@@ -52,7 +55,7 @@ export interface Timer {
 export interface ArmedCrash {
   readonly id: FaultId;
   readonly where: CutCondition | CutPlace | ActionPlace;
-  /** In a traced run: the kinds of effect of each call of its handler that was too short for it. */
+  /** In a traced run: the effect kinds of each call of the target handler that had too few effects for this crash. */
   passed?: (readonly number[])[];
   readonly then: () => void;
   readonly only: ProcessOnly | undefined;
@@ -62,7 +65,7 @@ export interface ArmedCrash {
 export interface BusyState {
   readonly effects: Effects;
   readonly untilUs: number;
-  /** The handler that recorded them: its trace record, its kind, and what it was called with. */
+  /** The handler that recorded the effects: its trace record, its kind, and what it was called with. */
   readonly cause: number;
   readonly kind: number;
   readonly subject: unknown;
@@ -83,18 +86,21 @@ export class SimNode implements NodeIdentity {
   code: MachineNode | undefined = undefined;
   /** The ctx of this incarnation. */
   context: (GuardedContext & { readonly id: NodeId }) | undefined = undefined;
-  /** While its `inspect()` runs: the true time at which it reads the clocks. A method of ctx that has an effect throws, but does not end the run. */
+  /**
+   * While the node's `inspect()` runs: the true time at which it reads the clocks. A method of ctx that has an effect throws, but
+   * does not end the run.
+   */
   inspectingAtUs: number | undefined = undefined;
-  /** Whether its last `inspect()` has read a clock. */
+  /** Whether the node's last `inspect()` has read a clock. */
   inspectReadClock = false;
   incarnation = 0;
   timers = new Map<string | number, Timer>();
   busy: BusyState | undefined = undefined;
-  /** Its elapsed time when it last started, or continued after being paused or busy. */
+  /** The node's elapsed time when it last started, or continued after being paused or busy. */
   punctualSinceUs = 0;
-  /** What arrived while it was paused or busy. */
+  /** The events that arrived while the node was paused or busy. */
   waiting: ScheduledEvent[] = [];
-  /** Timers that became due while it was paused. */
+  /** Timers that became due while the node was paused. */
   overdue: Timer[] = [];
 
   readonly pausedBy = new Set<FaultId>();
@@ -106,18 +112,18 @@ export class SimNode implements NodeIdentity {
   /** Counts the random numbers of one millisecond, for the keys of ctx.random. */
   drawMs = -1;
   draws = 0;
-  /** Counts its calls, sleeps, flushes and standard timers over all incarnations, so that each has a number of its own. */
+  /** Counts the node's calls, sleeps, flushes and standard timers over all incarnations, so that each has a unique number. */
   waits = 0;
   crashes = 0;
   /** A machine of an app whose process was killed, and not started since. */
   killed = false;
-  /** Whether it stays away after the heal. */
+  /** Whether the node stays unavailable after the heal. */
   isGone = false;
-  /** The kill that falls between two effects, until the first of them is done. */
+  /** The kill that falls between two effects, until the first of the two effects has been applied. */
   killedBy: FaultId | undefined = undefined;
-  /** Set from a SIGTERM until the process has ended. `untilUs`: when it is killed. */
+  /** Set from a SIGTERM until the process has ended. `untilUs`: when the process is killed. */
   terminating: { readonly by: FaultId; readonly untilUs: number; ended(by: FaultId): void } | undefined = undefined;
-  /** No fault and no heal starts it again. */
+  /** No fault and no heal starts the node again. */
   stoppedForGood = false;
 
   constructor(id: NodeId, index: number, role: string, isClient: boolean, startOffsetUs?: number) {
@@ -138,7 +144,7 @@ export class SimNode implements NodeIdentity {
     return this.pausedBy.size > 0;
   }
 
-  /** Whether its handlers wait for the end of a pause. */
+  /** Whether the node's handlers wait for the end of a pause. */
   get isHalted(): boolean {
     return this.pausedBy.size > 0 && this.code?.isSupervised !== true;
   }

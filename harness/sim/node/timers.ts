@@ -1,4 +1,4 @@
-/** A node's timers, which follow its monotonic clock even when that drifts. */
+/** A node's timers, which follow its monotonic clock even when the clock drifts. */
 
 import type { EventLoop } from "../core/loop.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
@@ -46,7 +46,7 @@ export class Timers {
     timer.cause = cause;
     timer.site = site;
     timer.hash = hash;
-    // An earlier event of this timer moves itself on when it comes out of the queue.
+    // An earlier event of this timer reschedules itself when it comes out of the queue.
     if (timer.queuedUs < 0 || timer.queuedUs > dueUs) this.enqueue(node, timer);
     if (node.overdue.length > 0) node.overdue = node.overdue.filter((other) => other !== timer);
   }
@@ -65,11 +65,14 @@ export class Timers {
     node.timers.delete(key);
   }
 
-  /** The timer of an event that came out of the queue, if it is due now. Otherwise it was set to a later time, or is gone. */
+  /**
+   * Returns the timer of a dequeued event, if the timer is due now. Otherwise the timer has been set to a later time, or no
+   * longer exists.
+   */
   due(node: SimNode, event: ScheduledEvent): Timer | undefined {
     const { nowUs } = this.loop;
     const timer = event.subject as Timer;
-    // A timer of an earlier incarnation, or an event whose timer has a newer one in the queue.
+    // A timer of an earlier incarnation, or an event whose timer has a newer event in the queue.
     if (node.timers.get(timer.key) !== timer || timer.queuedUs !== nowUs || timer.queuedOrder !== event.hash) return undefined;
     timer.queuedUs = -1;
     if (!timer.armed) return undefined;

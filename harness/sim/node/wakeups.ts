@@ -1,14 +1,14 @@
-/** The timers behind promises and callbacks. They are set and fired like those of ctx.setTimer, but do not reach onTimer. */
+/** The timers behind promises and callbacks. They are set and fired like the timers of ctx.setTimer, but do not reach onTimer. */
 
 import type { DiskWrite } from "./disk.ts";
 
 /** The data of such a timer. */
 export abstract class OwnTimer {
-  /** How faults and crash points name it. */
+  /** How faults and crash points name the timer. */
   readonly name: string;
-  /** Its key among the node's timers, as many may have one name. */
+  /** The timer's key among the node's timers. It is needed because many timers may have the same name. */
   readonly key: number;
-  /** When it is due in true time, if it does not follow the node's stopwatch. */
+  /** When the timer is due in true time, if it does not follow the node's stopwatch. */
   endsUs: number | undefined = undefined;
 
   constructor(name: string, key: number) {
@@ -21,7 +21,7 @@ export abstract class OwnTimer {
 export class Wakeup extends OwnTimer {
   declare readonly name: "sleep" | "timeout" | "flushed" | "setTimeout" | "setInterval" | "setImmediate";
   readonly settle: () => void;
-  /** False if it calls code of the node, besides that which waits for a promise. */
+  /** False if the timer calls code of the node other than code that waits for a promise. */
   settles = true;
   /** For a timeout: the call. */
   readonly call: { readonly to: string; readonly type: string } | undefined;
@@ -33,14 +33,14 @@ export class Wakeup extends OwnTimer {
   }
 }
 
-/** Completes a flush. The waiting code continues in an event of its own, so it cannot run if a crash comes before the sync. */
+/** Completes a flush. The waiting code continues in a separate event, so it cannot run if a crash comes before the sync. */
 export class Flush extends OwnTimer {
   readonly wakeup: Wakeup;
   /** A disk does not follow the node's clocks. */
   declare endsUs: number;
-  /** The writes that were unsynced when it began. Later ones do not become durable through it. */
+  /** The writes that were unsynced when the flush began. The flush does not make later writes durable. */
   covers: readonly DiskWrite[] = [];
-  /** A mutation has removed the wait for it. */
+  /** A mutation has removed the wait for the flush. */
   returnsEarly = false;
 
   constructor(key: number, wakeup: Wakeup, endsUs: number) {

@@ -6,9 +6,9 @@ export interface StackFrame {
   readonly name: string;
   /** "wal/wal.go:212", if the program has line numbers. */
   readonly line?: string;
-  /** It is not in the program's own source, as `os.Rename` or libc's `write`. */
+  /** Set if the function is not in the program's own source. Examples are `os.Rename` and libc's `write`. */
   readonly isLibrary?: true;
-  /** It is in a library, but not in the language's runtime or standard library. The bug may well be there. */
+  /** Set if the function is in a library, but not in the language's runtime or standard library. The bug may well be there. */
   readonly isDependency?: true;
 }
 
@@ -25,27 +25,30 @@ export interface NameChange {
 
 /** What a power cut did to one path. */
 export interface PathLoss {
-  /** A directory's ends with a slash. */
+  /** A directory's path ends with a slash. */
   readonly path: string;
   /**
    * "missing": the name is gone. "back": a name that was removed or renamed exists again. "replaced": the name leads to an earlier file.
    * "lost": writes to the file are gone. "torn": a part of such a write is left.
    */
   readonly what: "missing" | "back" | "replaced" | "lost" | "torn";
-  /** Under which name the trace has the lost writes: that of the file, or for a lost name that of its directory. */
+  /** The name under which the trace has the lost writes: the name of the file, or for a lost name, the name of its directory. */
   readonly record: string;
   /** For a file: the indexes of the writes that were lost or torn, and how many bytes they had. */
   readonly writes?: readonly number[];
   readonly bytes?: number;
-  /** How many of those bytes have survived. If a torn write has none, the file has kept only its new size. */
+  /** How many of those bytes have survived. If no bytes of a torn write have survived, the file has kept only its new size. */
   readonly keptBytes?: number;
-  /** How many other unsynced writes to the file have survived whole. Absent if none has. */
+  /** How many other unsynced writes to the file have survived whole. Absent if there are none. */
   readonly keptWrites?: number;
   /** The numbers of the trace records that were lost: those writes, or the last change of the name. */
   readonly records?: readonly number[];
 }
 
-/** A run lists at most so many assertions that did not fail. Messages with values in them would be endless. */
+/**
+ * A run lists at most this many assertions that did not fail. Without a limit, messages that contain values would make the list
+ * endless.
+ */
 export const maxAssertions = 10_000;
 
 export interface ServerActivity {
@@ -53,11 +56,14 @@ export interface ServerActivity {
   readonly facts: Readonly<Record<string, number>>;
   /** How often each maintenance operation was sent and did not succeed. Absent if none failed. */
   readonly failedMaintenance?: Readonly<Record<string, number>>;
-  /** Why the user could not perform a maintenance operation of a built-in client. Each reason continues "because". */
+  /** Why the user could not perform a maintenance operation of a built-in client. Each reason is worded to follow "because". */
   readonly unavailableMaintenance?: Readonly<Record<string, string>>;
-  /** By the message of each assertion that has held or should have: 1 or 0. In totals, the number of runs in which it has held. */
+  /**
+   * For each assertion that has held or should have held, by its message: 1 if it held, and otherwise 0. In totals, the value is
+   * the number of runs in which the assertion has held.
+   */
   readonly assertions?: Readonly<Record<string, number>>;
-  /** Set if an assertion ran that no catalog had declared, so that there may be others which never ran. */
+  /** Set if an assertion ran that no catalog had declared, so that there may be other assertions that never ran. */
   readonly lacksCatalog?: true;
   /** Set if one machine has sent a datagram to another. */
   readonly usesUdp?: true;
@@ -65,9 +71,9 @@ export interface ServerActivity {
   readonly commands?: Readonly<Record<string, number>>;
   /** The nodes that have started a process, by their IP addresses. */
   readonly nodesByAddress?: Readonly<Record<string, string>>;
-  /** Each is the last attempt of a node to connect to that port, and went to an address that had been given up. */
+  /** Each entry is a node's last attempt to connect to that port, if the attempt went to an address that was no longer in use. */
   readonly staleConnections?: readonly ConnectionAttempt[];
-  /** These were left at the end of a run whose requests kept failing. */
+  /** The half-open connections that were left at the end of a run whose requests kept failing. */
   readonly halfOpenConnections?: readonly HalfOpenConnection[];
   /** The hashes of the patterns of all lines that were logged. */
   readonly logPatterns: readonly number[];
@@ -75,9 +81,12 @@ export interface ServerActivity {
   readonly reached?: Readonly<Record<string, string>>;
   /** Whether an executable has had several threads or processes at once. */
   readonly hasThreads?: boolean;
-  /** How long the servers were watched after the final requests, in µs. Absent if none was restarted, or the run ended earlier. */
+  /**
+   * How long the servers were watched after the final requests, in µs. Absent if no server was restarted, or the run ended
+   * earlier.
+   */
   readonly watchedUs?: number;
-  /** The same, with the time for which they had already run undisturbed. */
+  /** Like `watchedUs`, but including the time for which the servers had already run undisturbed. */
   readonly wholeWatchUs?: number;
   /** An estimate of the run's CPU time in µs, from what happened in it. It is the same on every machine. */
   readonly workUs: number;
@@ -93,9 +102,9 @@ export interface CodeFunction {
 }
 
 export interface CodeFile {
-  /** Its package and its name: "example.com/kv/wal/wal.go". */
+  /** The file's package and name: "example.com/kv/wal/wal.go". */
   readonly name: string;
-  /** Where it is on this machine. */
+  /** Where the file is on this machine. */
   readonly path: string;
   readonly isGenerated: boolean;
   readonly functions: readonly CodeFunction[];
@@ -103,7 +112,7 @@ export interface CodeFile {
 
 /** The code whose coverage is measured in one program. Blocks are numbered through all its functions, in order. */
 export interface CodeMap {
-  /** Its key in `reached` of a run's activity. */
+  /** The program's key in `reached` of a run's activity. */
   readonly program: string;
   readonly files: readonly CodeFile[];
 }

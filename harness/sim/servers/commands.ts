@@ -1,6 +1,6 @@
 /** The test commands of an app. Plain data. */
 
-/** The prefixes of their file names, without the last underscore. */
+/** The prefixes of the commands' file names, without the last underscore. */
 export const commandKinds = [
   "first",
   "parallel_driver",
@@ -14,21 +14,24 @@ export const commandKinds = [
 type CommandKind = (typeof commandKinds)[number];
 
 export interface TestCommand {
-  /** Its template and its file: "bank/parallel_driver_transfer.py". */
+  /** The command's template and file: "bank/parallel_driver_transfer.py". */
   readonly name: string;
   readonly template: string;
   readonly kind: CommandKind;
-  /** The node that holds it, and its path there. Other nodes may hold a command of the same name. */
+  /** The node that holds the command, and the command's path on that node. Other nodes may hold a command of the same name. */
   readonly node: string;
   readonly path: string;
 }
 
 export const isDriver = ({ kind }: Pick<TestCommand, "kind">): boolean => kind.endsWith("_driver");
 export const isFinalCheck = ({ kind }: TestCommand): boolean => kind === "eventually" || kind === "finally";
-/** Whether it runs under faults, as an operation of the plan. */
+/** Whether the command runs under faults, as an operation of the plan. */
 export const isPlanned = (command: TestCommand): boolean => isDriver(command) || command.kind === "anytime";
 
-/** What one start of an app has shown. All its runs and replays depend on it, so it has nothing that varies with timing. */
+/**
+ * What one start of an app has shown. All runs and replays of the app depend on this catalog, so the catalog contains nothing
+ * that varies with timing.
+ */
 export interface CommandCatalog {
   readonly commands: readonly TestCommand[];
   /** Whether a program reports `setup_complete`. */
@@ -44,9 +47,12 @@ export interface CommandCatalog {
 
 /** A planned command that still ran when the run stopped waiting for it. */
 export interface UnendedCommand extends Pick<TestCommand, "name" | "node" | "kind"> {
-  /** Whether it had had its whole timeout without faults. */
+  /** Whether the command had had its whole timeout without faults. */
   readonly isOverdue: boolean;
-  /** Whether it awaited a response. If it is overdue, it has transferred nothing for half of the timeout. */
+  /**
+   * Whether the command was waiting for a response. For an overdue command, this means that it has transferred nothing for half
+   * of the timeout.
+   */
   readonly isWaiting: boolean;
 }
 
@@ -54,6 +60,6 @@ export interface CommandResults {
   readonly catalog: CommandCatalog;
   /** Whether an assertion or a final command could have failed the run. */
   readonly hasChecked: boolean;
-  /** None if a server is gone, removed or damaged, since a command may need it. */
+  /** Empty if a server is gone, removed or damaged, because a command may need that server. */
   readonly unended: readonly UnendedCommand[];
 }

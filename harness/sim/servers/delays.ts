@@ -38,7 +38,7 @@ export interface SitePass extends DelaySite {
   readonly passes: number;
   /** How many different sites this process has run. */
   readonly siteCount: number;
-  /** The name of the thread, and how many different ones the machine has had. Absent for a goroutine. */
+  /** The name of the thread, and how many different thread names the machine has had. Absent for a goroutine. */
   readonly thread?: string;
   readonly threadCount?: number;
   /** Tells apart the places in an executable that lead to one system call or lock function. */
@@ -51,7 +51,7 @@ export interface SitePass extends DelaySite {
 export interface DelayRule {
   /** How long the goroutine waits, in µs. 0: not this time. Undefined: this rule never delays that site. */
   delayAt(pass: SitePass): number | undefined;
-  /** Called when a delay has really begun, which it has not if the process was stopped before it came that far. */
+  /** Called when a delay has really begun. A delay does not begin if the process is stopped before it gets that far. */
   onDelay(us: number): void;
 }
 
@@ -66,7 +66,7 @@ export interface Delay extends Omit<DelaySite, "isOwn"> {
   readonly stack?: CallStack;
 }
 
-/** The lines that the processes of a run have run, and those of them at which a goroutine was delayed. */
+/** The lines that the processes of a run have run, and the lines at which a goroutine was delayed. */
 export interface DelayCoverage {
   readonly ran: ReadonlySet<string>;
   readonly delayed: ReadonlySet<string>;
@@ -75,12 +75,12 @@ export interface DelayCoverage {
 
 /** What a process uses to have its goroutines delayed. */
 export interface NodeDelays {
-  /** 0 while no fault delays this node. Otherwise it grows whenever its faults change. */
+  /** 0 while no fault delays this node. Otherwise the number grows whenever the node's faults change. */
   readonly epoch: number;
   ran(site: DelaySite): void;
   /** Like `delayAt` of DelayRule, for all faults together. A delay is an effect of the running handler. */
   at(pass: SitePass): number | undefined;
 }
 
-/** The `operation` of a site that follows a call, whereas all others precede theirs. */
+/** The `operation` of a site that follows a call, whereas all other sites precede their calls. */
 export const afterUnlock = "the code after an unlock";

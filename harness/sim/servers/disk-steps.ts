@@ -1,12 +1,12 @@
 /** The steps of a server on its disk, such as "db: rename draft after sync draft". Faults can wait for them. */
 
-/** In place of the name of a step: the seed chooses one, and prefers those that the run has seldom passed. */
+/** In place of the name of a step: the seed chooses a step, and prefers steps that the run has seldom passed. */
 export const rareStep = "rare";
 
 /** "volume": a container creates, removes or opens for writing a file in a volume. "change": any other call that changes a disk. */
 export type DiskUse = "sync" | "change" | "volume";
 
-/** One pass of a step: its `nth` by the node from `fromUs` on. */
+/** One pass of a step: the node's `nth` pass from `fromUs` on. */
 export interface StepPass {
   readonly name: string;
   readonly by: string;
@@ -14,7 +14,7 @@ export interface StepPass {
   readonly nth: number;
 }
 
-/** The names of the steps that ran once the app was ready, and of those at which a server crashed. */
+/** The names of the steps that ran once the app was ready, and of the steps at which a server crashed. */
 export interface StepCoverage {
   readonly ran: readonly string[];
   readonly crashed: readonly string[];

@@ -1,4 +1,4 @@
-/** Keeps the faults that delay threads and goroutines, asks them on behalf of a process, and records their delays. */
+/** Keeps the faults that delay threads and goroutines, consults them on behalf of a process, and records their delays. */
 
 import { effectKind } from "../contract/effects.ts";
 import { hashText, mix } from "../core/chance.ts";
@@ -16,7 +16,7 @@ interface Dependencies {
 }
 
 interface OwnDelays extends NodeDelays {
-  /** It is read several times for each system call, so it is no getter. */
+  /** This field is read several times for each system call, so it is not a getter. */
   epoch: number;
   readonly rules: Map<FaultId, DelayRule>;
 }

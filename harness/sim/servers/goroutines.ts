@@ -18,20 +18,26 @@ export interface GoroutineGroup {
   readonly waits: string;
   /** Only for threads: `waits` names a library function or a system call, which the first frame has called. */
   readonly isInCall?: boolean;
-  /** The innermost frame first, without those of the standard library. */
+  /** The innermost frame first, without the frames of the standard library. */
   readonly stack: readonly GoFrame[];
-  /** Only if they wait for a lock: the indexes of the groups that hold it. */
+  /** Only if the goroutines wait for a lock: the indexes of the groups that hold the lock. */
   readonly holders?: readonly number[];
   /** Only for threads: the other servers to which they have sent something, and from which they now read without a timeout. */
   readonly awaitedPeers?: readonly NodeId[];
-  /** "read": those hold it for reading. "queue": they only wait to write, which in Go blocks new readers and writers. */
+  /**
+   * "read": the holders hold the lock for reading. "queue": the holders are only waiting to write, which in Go blocks new readers
+   * and writers.
+   */
   readonly holds?: "read" | "queue";
 }
 
 export interface WaitingGoroutines {
-  /** Those that may explain a silence, the most telling first. */
+  /** The groups that may explain a silence, the most informative first. */
   readonly groups: readonly GoroutineGroup[];
-  /** Indexes of groups, each of which waits for a lock that the next holds, and the last for one of the first. Empty without a deadlock. */
+  /**
+   * Indexes of groups. Each group waits for a lock that the next group holds, and the last group waits for a lock that the first
+   * group holds. Empty if there is no deadlock.
+   */
   readonly cycle: readonly number[];
   /** How many other goroutines wait in the project's code. */
   readonly omitted: number;
@@ -51,7 +57,7 @@ export interface Deadlock {
   readonly lines: readonly string[];
 }
 
-/** `holders`: for each one that waits for a lock, those that hold it. Empty if there is no cycle. */
+/** `holders` maps each waiter for a lock to the holders of that lock. Returns an empty list if there is no cycle. */
 export function findCycle<Waiter>(holders: ReadonlyMap<Waiter, readonly Waiter[]>): readonly Waiter[] {
   const visited = new Set<Waiter>();
   const search = (one: Waiter, path: readonly Waiter[]): readonly Waiter[] => {
@@ -71,7 +77,7 @@ export function findCycle<Waiter>(holders: ReadonlyMap<Waiter, readonly Waiter[]
 
 const placeOf = ({ stack: [frame] }: GoroutineGroup): string => frame?.line || (frame?.name ?? "?");
 
-/** That of the first node which has one. */
+/** The deadlock of the first node that has a deadlock. */
 export function deadlockIn(nodes: readonly NodeGoroutines[]): Deadlock | undefined {
   const found = nodes.find(({ cycle }) => cycle.length > 0);
   return found && { node: found.node, lines: found.cycle.map((index) => placeOf(found.groups[index]!)).sort() };

@@ -1,21 +1,21 @@
 /**
- * What a system does without faults, and the comparison with that after the heal. It counts the servers that have each ability and names none,
- * since a failover makes servers swap places.
+ * What a system does without faults, and the comparison with that behaviour after the heal. The comparison counts the servers
+ * that have each ability and does not name them, because a failover makes servers swap places.
  */
 
 import type { HealthyStatuses } from "./roles.ts";
 
-/** Something that the processes of a server do for good. */
+/** Something that the processes of a server do continuously. */
 export interface Ability {
   /** "running": it does not keep failing. "working": it has not finished as a job. "ready": its platform's probes succeed. */
   readonly kind: "running" | "working" | "ready" | "port" | "program";
-  /** Identifies it, and continues "it does not". Baselines store it, so it is never reworded. */
+  /** Identifies the ability, and is worded to follow "it does not". Baselines store this name, so it must never be reworded. */
   readonly name: string;
   /** The number of a port, where that is known. */
   readonly port?: number;
 }
 
-/** The names of what a server does for good, such as "listen on port 5432" or "performs read". */
+/** The names of what a server does continuously, such as "listen on port 5432" or "performs read". */
 export type Abilities = ReadonlySet<string>;
 
 /** Servers that may take each other's place. */
@@ -27,11 +27,11 @@ export interface GroupHealth {
 
 /** Plain data. */
 export interface Healthy {
-  /** The processes and ports of each group of roles, by the first of those. */
+  /** The processes and ports of each group of roles, by the group's first role. */
   readonly groups: Readonly<Record<string, GroupHealth & { readonly roles: readonly string[] }>>;
   /** By role: the processes and ports that any of its servers has. */
   readonly roles: Readonly<Record<string, readonly Ability[]>>;
-  /** How the servers of the clients' role respond. Absent if there is only one. */
+  /** How the servers of the clients' role respond. Absent if there is only one such server. */
   readonly responses?: GroupHealth | undefined;
   /** By server: the names of its programs, which tell the planner which servers are of one kind. */
   readonly programs?: Readonly<Record<string, readonly string[]>>;
@@ -41,14 +41,14 @@ export interface Healthy {
   readonly startUs: number;
   /** A sentence, if requests to a service have failed. No run can then be judged. */
   readonly calmFailures?: string;
-  /** The read of a round trip has each value at most so many times. */
+  /** The read of a round trip has each value at most this many times. */
   readonly timesShown?: number;
 }
 
-/** How long a system may take to recover at least, in µs. */
+/** The minimum time that a system is given to recover, in µs. */
 export const slowRecoveryUs = 120_000_000;
 
-/** How long a system may take to recover, in µs. One that is slow to start gets longer. */
+/** How long a system may take to recover, in µs. A system that is slow to start gets longer. */
 export function recoveryLimitUs(settleUs: number, healthy: Healthy | undefined, minUs = slowRecoveryUs): number {
   return Math.max(minUs, settleUs, 4 * (healthy?.startUs ?? 0));
 }
@@ -60,8 +60,8 @@ export function describeGroup(servers: readonly Abilities[]): GroupHealth {
 }
 
 /**
- * The abilities that too few of `servers` have. What all had, all must have, also those that have joined since. Otherwise each server that is
- * absent may be one that had it.
+ * The abilities that too few of `servers` have. If all servers had an ability, all must have it, including servers that have
+ * joined since. Otherwise, each absent server is assumed to be a server that had the ability.
  */
 export function shortfallsOf({ size, counts }: GroupHealth, servers: readonly Abilities[]): string[] {
   const absent = Math.max(0, size - servers.length);

@@ -18,7 +18,7 @@ function rankOf(path: string): number {
   return isSetting(path) ? 2 : 1;
 }
 
-/** These differ between most machines, as the loader's cache does, and seldom change a run. */
+/** These files differ between most machines, as the loader's cache does, and seldom change a run. */
 export const isSetting = (path: string): boolean => path.startsWith("/etc/");
 
 /** "/app/a, /app/b, /app/c and 2 more files". */

@@ -1,4 +1,7 @@
-/** The selector `leader` for a system that has none of its own, such as a program. It is inferred from the traffic between servers. */
+/**
+ * The selector `leader` for a system that does not define that selector, such as a program. The leader is inferred from the
+ * traffic between servers.
+ */
 
 import type { NodeId, Selector, Sending } from "../../protocol.ts";
 
@@ -35,5 +38,5 @@ export const likelyLeader: Selector = {
   },
 };
 
-/** The name of the selector by which Linux servers have it. */
+/** The name of this selector for Linux servers. */
 export const likelyLeaderName = "likely-leader";

@@ -1,4 +1,4 @@
-/** What faults and searches ask of a container platform. Its questions change nothing in the run. */
+/** The operations that faults and searches need from a container platform. The queries among them change nothing in the run. */
 
 import type { NodeId } from "../../protocol.ts";
 
@@ -10,22 +10,22 @@ export interface RolloutRequest {
   readonly id: string;
   /** The pods whose template changes. Each controller chooses its own order. */
   readonly nodes: readonly NodeId[];
-  /** The time between a pod's end and a replacement that has to wait for it, in µs. */
+  /** The time between a pod's end and a replacement that has to wait for that end, in µs. */
   readonly downUs: number;
   /** For how long Services still lead to a pod that has stopped serving, in µs. Default: the seed chooses. */
   readonly serviceDelayUs?: number | undefined;
-  /** Is called before a pod starts from the changed template. */
+  /** Called before a pod starts from the changed template. */
   onReplace?(node: NodeId): void;
 }
 
 /** The controllers of the workloads. They work at the same time. */
 export interface Controllers {
-  /** When a rollout last made progress, in µs. It is undefined while none is under way. */
+  /** When a rollout last made progress, in µs. It is undefined while no rollout is under way. */
   readonly progressUs: number | undefined;
   manages(node: NodeId): boolean;
   /** Whether a rollout leaves this pod as it is. */
   keeps(node: NodeId): boolean;
-  /** Returns the function that stops it early. */
+  /** Starts a rollout, and returns a function that stops the rollout early. */
   rollOut(request: RolloutRequest): () => void;
 }
 
@@ -42,10 +42,10 @@ export interface Orchestrator {
   awaitsContainer?(node: NodeId): boolean;
   /** Whether the old pod of a surge still takes traffic, beside the new one on this node. */
   hasServingPredecessor?(node: NodeId): boolean;
-  /** Lets the node of an upgrade's Job create a pod at the order "deploy". Returns the function that gives its state. */
+  /** Lets the node of an upgrade's Job create a pod at the order "deploy". Returns the function that gives the Job's state. */
   renewJob?(node: NodeId): () => JobState;
   /** Tells Compose that the node's container is stopping for a reboot, so that its next start depends on its restart policy. */
   onReboot?(node: NodeId): void;
-  /** Compose has none. */
+  /** Compose has no controllers. */
   readonly controllers?: Controllers;
 }

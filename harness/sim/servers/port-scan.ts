@@ -7,16 +7,18 @@ export interface SeenPort {
   readonly port: number;
   /** Set if the client's `status` gets a response. */
   readonly role?: ServerRole | undefined;
-  /** Whether it has responded to the beginning of a TLS handshake. */
+  /** Whether the port has responded to the beginning of a TLS handshake. */
   readonly isTls?: boolean;
   readonly isSentinel?: boolean;
 }
 
 export interface SeenNode {
   readonly ports: readonly SeenPort[];
-  /** Whether its program has done its work and exited. */
+  /** Whether the node's program has done its work and exited. */
   readonly isFinished: boolean;
-  /** Set if it runs without listening, and has long done so although the others have formed their cluster. */
+  /**
+   * Set if the node runs without listening, and has done so for a long time although the other nodes have formed their cluster.
+   */
   readonly isIdle?: boolean;
 }
 

@@ -3,13 +3,14 @@
 import type { NodeId } from "../../protocol.ts";
 
 /**
- * The part that a server has in storing the test's data.
- * - "primary": it orders the writes.
- * - "replica": it follows a primary, and is connected to it.
- * - "detached": it should have a copy, but neither leads nor follows. It may be a candidate, be loading its data, or have lost its link.
- * - "peer": it has a copy in a store without a single primary.
- * - "proxy": another server has responded through it.
- * - "none": it speaks the protocol but has no copy, as a Sentinel, an arbiter, or a server of another shard.
+ * The part that a server plays in storing the test's data.
+ * - "primary": the server orders the writes.
+ * - "replica": the server follows a primary, and is connected to that primary.
+ * - "detached": the server should have a copy, but neither leads nor follows. It may be a candidate, be loading its data, or have
+ *   lost its link.
+ * - "peer": the server has a copy in a store without a single primary.
+ * - "proxy": another server has responded through this server.
+ * - "none": the server speaks the protocol but has no copy. Examples are a Sentinel, an arbiter, and a server of another shard.
  */
 export const serverRoles = ["primary", "replica", "detached", "peer", "proxy", "none"] as const;
 export type ServerRole = (typeof serverRoles)[number];
@@ -20,14 +21,17 @@ export type LossCause = "failover" | "restart" | "power-cut";
 /** A server's description of itself. Only `role` is required. */
 export interface ServerStatus {
   readonly role: ServerRole;
-  /** The host name or address of the server that it follows, or tries to. Reports show the name of that node. */
+  /** The host name or address of the server that this server follows or tries to follow. Reports show the name of that node. */
   readonly follows?: string | undefined;
   /** "Valkey". */
   readonly product?: string | undefined;
   readonly version?: string | undefined;
   /** What a write to this server has obtained when it is acknowledged: "a copy on 2 replicas (WAIT)". */
   readonly guarantee?: string | undefined;
-  /** By the cause of a lost write: a sentence about the setting that would have prevented it or made it rarer, if that is not in effect. */
+  /**
+   * By the cause of a lost write: a sentence about the setting that would have prevented the loss or made it rarer, if that
+   * setting is not in effect.
+   */
   readonly advice?: Readonly<Partial<Record<LossCause, string>>> | undefined;
 }
 
@@ -35,27 +39,27 @@ export interface ServerStatus {
 export interface RoleChange {
   readonly atUs: number;
   readonly node: NodeId;
-  /** Undefined if it has stopped responding. */
+  /** Undefined if the server has stopped responding. */
   readonly role: ServerRole | undefined;
   readonly follows?: NodeId | undefined;
 }
 
 /** The roles in one run. Servers are polled, so a change is seen up to a fraction of a second late. Plain data. */
 export interface RoleLog {
-  /** What each server that speaks the protocol has said before the faults. `follows` is the name of a node. */
+  /** What each server that speaks the protocol has reported before the faults. `follows` is the name of a node. */
   readonly initial: Readonly<Record<NodeId, ServerStatus>>;
   /** In order, beginning with the first role of each server. */
   readonly changes: readonly RoleChange[];
 }
 
-/** By server: what it says without faults, and the port on which it was asked. `follows` is the name of a node. */
+/** By server: what the server reports without faults, and the port on which it was queried. `follows` is the name of a node. */
 export type HealthyStatuses = Readonly<Record<NodeId, ServerStatus & { readonly port: number }>>;
 
 /** The latest that is known of a server's role. Times are in µs. */
 export interface KnownRole extends RoleChange {
-  /** When the latest request for it was sent. */
+  /** When the latest request for the role was sent. */
   readonly askedUs: number;
-  /** If it has stopped responding: the role that it reported last. */
+  /** If the server has stopped responding: the role that it reported last. */
   readonly lastRole?: ServerRole | undefined;
 }
 
@@ -73,7 +77,10 @@ export function leadsOrFollows(status: { readonly role: ServerRole | undefined }
   return status?.role === "primary" || status?.role === "replica";
 }
 
-/** Whether a server had no copy of the test's data in the dry run, but has one in this run: from its start, or since maintenance has moved it. */
+/**
+ * Whether a server had no copy of the test's data in the dry run, but has a copy in this run: from its start, or since
+ * maintenance has moved the data.
+ */
 export function hasGainedCopy(roles: Roles, node: NodeId): boolean {
   if (roles.healthy[node]?.role !== "none") return false;
   const known = roles.of(node);
@@ -89,7 +96,10 @@ export function hasUnconfirmedReplica(roles: Roles, servers: readonly NodeId[]):
   });
 }
 
-/** Whether replication is as it is without faults, by the requests from `sinceUs` on, and each replica has said so twice. */
+/**
+ * Whether replication is in the same state as without faults, judging by the requests from `sinceUs` on, and each replica has
+ * confirmed its role twice.
+ */
 export function isReplicating(roles: Roles, servers: readonly NodeId[], sinceUs: number): boolean {
   return replicationProblems(roles, servers, sinceUs).length === 0 && !hasUnconfirmedReplica(roles, servers);
 }
@@ -97,12 +107,13 @@ export function isReplicating(roles: Roles, servers: readonly NodeId[], sinceUs:
 export type ReplicationProblem =
   /** `known` is absent if the server has not been asked recently enough. */
   | { readonly kind: "unattached"; readonly node: NodeId; readonly known: KnownRole | undefined }
-  /** `primaries`: in the order in which they have become one. */
+  /** `primaries`: in the order in which they have become primaries. */
   | { readonly kind: "primaries"; readonly primaries: readonly NodeId[]; readonly usual: number };
 
 /**
- * What keeps replication from being as it is without faults: each of `servers` that led or followed then, or has gained a copy, leads or follows,
- * and there are no more primaries. Only requests from `sinceUs` on count.
+ * Returns the ways in which replication differs from its state without faults. In that state, each of `servers` that led or
+ * followed without faults, or has gained a copy, leads or follows, and there are no additional primaries. Only requests from
+ * `sinceUs` on count.
  */
 export function replicationProblems(roles: Roles, servers: readonly NodeId[], sinceUs: number): ReplicationProblem[] {
   const { healthy } = roles;
@@ -120,5 +131,8 @@ export function replicationProblems(roles: Roles, servers: readonly NodeId[], si
   return primaries.length > usual ? [{ kind: "primaries", primaries, usual }, ...problems] : problems;
 }
 
-/** "named": a client tries each host of its connection string. "discovered": it asks those for the primary, which may be any server. */
+/**
+ * "named": a client tries each host of its connection string. "discovered": the client asks those hosts for the primary, which
+ * may be any server.
+ */
 export type Routing = "named" | "discovered";

@@ -7,11 +7,11 @@ import type { Membership } from "../node/membership.ts";
 import type { Route } from "./machine.ts";
 
 /**
- * Clients that choose a server for each operation soon all wait for the one that is cut off. So in half of the runs each client stays with
- * a server of its own, except for one operation in so many.
+ * If clients choose a server for each operation, they soon all wait for the server that is cut off. So in half of the runs each
+ * client stays with one server, except for one in this many operations.
  */
 const strayEvery = 10;
-/** An app that chooses between two servers itself meets the given one in half of its operations. */
+/** An app that chooses between two servers itself picks the given server in half of its operations. */
 const minFollowedShare = 2 / 3;
 
 export interface RecordedRoute {
@@ -31,7 +31,7 @@ interface Dependencies {
 
 export class Routes {
   private readonly deps: Dependencies;
-  /** Both by the id of the operation. */
+  /** Both maps are keyed by the id of the operation. */
   private readonly recorded = new Map<string, RecordedRoute>();
   private readonly directed = new Map<string, NodeId>();
 
@@ -44,7 +44,10 @@ export class Routes {
     return this.deps.membership.remainingOf(this.deps.role);
   }
 
-  /** Whether operations use their servers. An app may also just copy `server` with its other arguments, and then choose another. */
+  /**
+   * Whether operations use their servers. An app may also just copy `server` with its other arguments, and then choose another
+   * server.
+   */
   get areUsed(): boolean {
     // This is read after every final request, also in the runs of protocols, which have no routes.
     if (this.recorded.size === 0) return false;
@@ -57,7 +60,10 @@ export class Routes {
     return kinds.some((kind) => this.followRoutes(successes.filter((operation) => kindOf(operation) === kind)));
   }
 
-  /** Whether most of them reached their own servers, and not only because those were all the same. */
+  /**
+   * Whether most of the operations reached their assigned servers, and not merely because all of them were assigned the same
+   * server.
+   */
   private followRoutes(operations: readonly ClientOperation[]): boolean {
     const reached = operations.filter((one) => !this.wentElsewhere(one)).map((one) => this.of(one)!.server);
     return reached.length >= minFollowedShare * operations.length && new Set(reached).size > 1;
@@ -68,7 +74,7 @@ export class Routes {
     return !contacted.has(server) && this.servers.some((other) => contacted.has(other));
   }
 
-  /** Undefined unless its client has called `begin`. */
+  /** Undefined unless the operation's client has called `begin`. */
   of({ id }: Pick<ClientOperation, "id">): RecordedRoute | undefined {
     return this.recorded.get(id);
   }
@@ -110,7 +116,7 @@ export class Routes {
   }
 }
 
-/** Rendezvous hashing: the order of the other servers stays the same when one is removed. */
+/** Rendezvous hashing: the order of the other servers stays the same when a server is removed. */
 function ranked(servers: readonly NodeId[], key: number): NodeId[] {
   const weightOf = (server: NodeId): number => finish(mix(key, hashText(server)));
   return servers.toSorted((a, b) => weightOf(b) - weightOf(a));

@@ -3,10 +3,11 @@
 import type { NodeId } from "../../protocol.ts";
 
 /**
- * - "ready": a pod's probes say so. Any other server is ready while it listens, or if it never has, once its health check has passed.
- * - "stopping": it has been told to stop, and still runs.
- * - "down": its process, or the main container of its pod, does not run.
- * - "finished": it is a job that has done its work.
+ * - "ready": a pod is ready when its probes say so. Any other server is ready while it listens. A server that has never listened
+ *   is ready once its health check has passed.
+ * - "stopping": the server has been told to stop, and is still running.
+ * - "down": the server's process, or the main container of its pod, is not running.
+ * - "finished": the server is a job that has done its work.
  */
 export type ServerState = "ready" | "unready" | "stopping" | "paused" | "down" | "finished";
 

@@ -11,11 +11,14 @@ export interface StepWatch extends Omit<StepPass, "name" | "by"> {
   readonly id: FaultId;
   /** Default: any. */
   readonly name?: string | undefined;
-  /** The time towards which a rare step is chosen more and more readily. */
+  /** A rare step is chosen more and more readily as this time approaches. */
   readonly untilUs: number;
-  /** "call": the fault begins inside the system call, so that it can fail it. The others begin when the earlier effects have been applied. */
+  /**
+   * "call": the fault begins inside the system call, so that it can make the call fail. Other kinds of fault begin when the
+   * earlier effects have been applied.
+   */
   readonly kind: "call" | "crash" | "other";
-  /** The only call that the fault affects. A rare step is chosen among those. */
+  /** The only call that the fault affects. A rare step is chosen among the steps with that call. */
   readonly call?: string | undefined;
   counts(node: NodeId): boolean;
   /** Returns false if the fault is skipped, as in a quiet period. */
@@ -24,14 +27,14 @@ export interface StepWatch extends Omit<StepPass, "name" | "by"> {
 
 /** The chance at the first pass of a step, while one fault waits. At the nth pass it is divided by n, so all steps get about as many faults. */
 const firstChance = 0.04;
-/** A greater chance would crash a rare sequence of steps at its beginning, and hide the rest of it. */
+/** A greater chance would crash a rare sequence of steps at its beginning, and hide the rest of the sequence. */
 const maxChance = 0.2;
 
 interface Passes {
   count: number;
-  /** How many of them were chosen. */
+  /** How many of the passes were chosen. */
   hits: number;
-  /** The last two different times, and how many passes had the last. */
+  /** The last two distinct times of a pass, and the number of passes at the last time. */
   previousUs: number;
   lastUs: number;
   atLast: number;
@@ -40,16 +43,16 @@ interface Passes {
 export class StepWatches {
   /** The faults that have begun at a step. */
   readonly fired = new Set<FaultId>();
-  /** It must not act on the cluster, except by `finish`. */
+  /** This callback must not act on the cluster, except by `finish`. */
   onDiskUse: ((node: NodeId, use: DiskUse) => void) | undefined;
   private readonly loop: EventLoop;
   private readonly random: CurrentRoots;
-  /** With the number of passes that each has counted. */
+  /** The watches, each with the number of passes that it has counted. */
   private readonly watches = new Map<StepWatch, number>();
   private readonly passes = new Map<string, Passes>();
   private readonly ran = new Set<string>();
   private readonly crashed = new Set<string>();
-  /** The event in which a crash was chosen. The program runs on to the end of that, but its further steps never happen. */
+  /** The event in which a crash was chosen. The program runs on to the end of that event, but its further steps never happen. */
   private doomedEvent = -1;
 
   constructor(loop: EventLoop, random: CurrentRoots) {
@@ -92,7 +95,7 @@ export class StepWatches {
       due.push(open[0]!);
       passes.hits++;
     }
-    // Halfway from the previous pass, so that it names this one even if shrinking moves both a little.
+    // The time is halfway from the previous pass, so that it still identifies this pass if shrinking moves both passes a little.
     const pass = { name, by: node, fromUs: Math.ceil((previousUs + 1 + lastUs) / 2), nth: atLast };
     const later: (() => void)[] = [];
     for (const watch of due) {
@@ -131,12 +134,15 @@ export class StepWatches {
     return seen === watch.nth;
   }
 
-  /** A few faults are kept in reserve for rare steps. The more are waiting, and the less time is left, the more readily one is spent. */
+  /**
+   * A few faults are kept in reserve for rare steps. The more faults are waiting, and the less time is left, the more readily a
+   * fault is used.
+   */
   private isChosen(open: readonly StepWatch[], name: string, { count, hits }: Passes, weight: number): boolean {
     const { id, fromUs, untilUs } = open[0]!;
     const haste = (untilUs - fromUs) / Math.max(1, untilUs - this.loop.nowUs);
     const pressure = open.length * haste * haste;
-    // Every crash leads to the steps of the start, which would otherwise take most of the next ones.
+    // Every crash leads to the steps of the start, which would otherwise attract most of the following faults.
     const chance = Math.min(maxChance, (weight * firstChance * pressure * pressure) / count) / (1 + hits / weight / haste);
     return randomForFault(this.random.roots, id, `${name} ${count}`) < chance * 2 ** 32;
   }

@@ -9,14 +9,14 @@ export type BadResponse = (typeof badResponses)[number];
 /** By the name of each effect: the method and the path of its requests, as in "POST /charges". */
 export type EffectRoutes = Readonly<Record<string, string>>;
 
-/** The fields that a stub adds to those of the request, in the fact of an effect. */
+/** The fields that a stub adds to the fields of the request, in the fact of an effect. */
 export interface EffectSource {
   /** The server that has sent the request. */
   readonly caller?: NodeId;
   readonly idempotencyKey?: string;
 }
 
-/** The longest of the routes that covers a request such as "POST /charges/7". A path also covers those below it. */
+/** The longest of the routes that covers a request such as "POST /charges/7". A path also covers the paths below it. */
 export function findRoute(routes: readonly string[], request: string): string | undefined {
   const covering = routes.filter((route) => request === route || request.startsWith(`${route.replace(/\/$/, "")}/`));
   return covering.sort((a, b) => b.length - a.length)[0];
@@ -43,7 +43,7 @@ export interface StubOrder {
 
 /** The active faults of all stubs of a run. */
 export class StubFaults {
-  /** The names of all effects. A world with stubs fills it. */
+  /** The names of all effects. A world with stubs fills this set. */
   readonly effects = new Set<string>();
   /** By stub, and by the id of the fault. */
   private readonly rules = new Map<NodeId, Map<string, StubRule>>();

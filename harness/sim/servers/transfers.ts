@@ -1,4 +1,7 @@
-/** Recognises a large transfer between two servers, such as a snapshot, by its rate. Nothing else is known of their bytes. */
+/**
+ * Recognises a large transfer between two servers, such as a snapshot, by its rate. Nothing else is known of the bytes that the
+ * servers exchange.
+ */
 
 import type { NodeIdentity } from "../model/node-identity.ts";
 
@@ -10,7 +13,7 @@ const quietUs = 100_000;
 export class Transfers {
   private readonly links = new Map<string, { sinceUs: number; bytes: number; largeAtUs: number }>();
 
-  /** Counts a message. True if a transfer has become large with it. */
+  /** Counts a message. True if a transfer has become large with this message. */
   isLargeWith(from: NodeIdentity, to: NodeIdentity, message: unknown, nowUs: number): boolean {
     const { bytes } = Object(message) as { readonly bytes?: unknown };
     if (typeof bytes !== "string" || from.isClient || to.isClient) return false;

@@ -3,7 +3,7 @@
 export interface TriedUrl {
   readonly host: string;
   readonly port: number;
-  /** It includes the query. */
+  /** The path, including the query. */
   readonly path: string;
   readonly hostHeader?: string | undefined;
   readonly isSecure: boolean;
@@ -12,7 +12,7 @@ export interface TriedUrl {
 /** A number is a status. A URL with TLS stays untried, since only the scenario's client has the certificates. */
 export type Reply = number | "unreachable" | "silent" | "not-http" | "untried";
 
-/** These are the keys of a scenario that an OpenAPI document suggests. */
+/** The keys of a scenario that an OpenAPI document suggests. */
 export interface RoundTripDraft {
   readonly write: { readonly post: string; readonly json: unknown };
   readonly read: string;
@@ -20,12 +20,12 @@ export interface RoundTripDraft {
 
 /** What the OpenAPI document of a service has led to. */
 export interface FoundApi {
-  /** This is the index of the URL at whose host and port the document was found, and its own path there. */
+  /** The index of the URL at whose host and port the document was found, and the document's path there. */
   readonly index: number;
   readonly document: string;
-  /** This is its first route that responds with 2xx. */
+  /** The document's first route that responds with 2xx. */
   readonly route: string | undefined;
-  /** These are the routes that may be tried. */
+  /** The routes that may be tried. */
   readonly routes?: readonly string[];
   readonly roundTrip: RoundTripDraft | undefined;
 }
@@ -38,16 +38,16 @@ export interface Reach {
 }
 
 export interface UrlScan {
-  /** The first is that of the scenario. */
+  /** The first URL is the scenario's URL. */
   readonly urls: readonly TriedUrl[];
-  /** It is called for each round, with the replies in the order of `urls`, up to the first 2xx. */
+  /** Called for each round, with the replies in the order of `urls`, up to the first 2xx. */
   onReplies(replies: readonly Reply[], isReady: boolean): void;
   onApi(api: FoundApi): void;
-  /** It gets the paths in the order of preference. */
+  /** Called with the paths in the order of preference. */
   onReach(reach: readonly Reach[]): void;
 }
 
-/** Whether it is a status whose first digit is one of these. */
+/** Whether the reply is a status whose first digit is in `classes`. */
 export function hasClass(reply: Reply | undefined, ...classes: number[]): boolean {
   return typeof reply === "number" && classes.includes(Math.floor(reply / 100));
 }

@@ -1,6 +1,7 @@
 /**
- * How a call and its response travel. Each is an ordinary message with a `type`, so faults, monitors and stories treat it like any other.
- * What connects the two is under a symbol, which they do not see and which survives the copy that a Byzantine fault makes.
+ * How a call and its response travel. Each is an ordinary message with a `type`, so faults, monitors and stories treat it like
+ * any other message. The data that connects the call with its response is stored under a symbol. Faults, monitors and stories do
+ * not see the symbol, and it survives the copy that a Byzantine fault makes.
  */
 
 const key = Symbol("seedquake.rpc");
@@ -8,7 +9,10 @@ const key = Symbol("seedquake.rpc");
 export interface Envelope {
   /** The number of the call at its caller. */
   readonly id: number;
-  /** The message is a call, a response with a `type` of its own, a response whose `type` was added, or one that is under `result`. */
+  /**
+   * The message is a call, a response that already had a `type`, a response whose `type` was added, or a response whose value is
+   * stored under `result`.
+   */
   readonly form: "call" | "typed" | "fields" | "value";
   /** What the sender has passed or returned, and the message that was made of it. */
   readonly contents: unknown;
@@ -31,7 +35,7 @@ export function wrapCall(id: number, message: object): object {
   return seal(Object.assign({}, message), id, "call", message);
 }
 
-/** `type` is that of the call. */
+/** `type` is the type of the call. */
 export function wrapResponse(id: number, type: string, result: unknown): object {
   const hasFields = typeof result === "object" && result !== null && !Array.isArray(result) && !(result instanceof Uint8Array);
   if (hasFields && typeof (result as Fields)["type"] === "string") return seal(Object.assign({}, result), id, "typed", result);

@@ -8,7 +8,7 @@ import { type ContractViolation, describeUnsimulated } from "../contract/violati
 import { isInWebCrypto, isJob, PoolJob } from "./pool-jobs.ts";
 import type { Task } from "./task.ts";
 
-/** By the resource types of node:async_hooks: what it is, and what to use instead. */
+/** By the resource types of node:async_hooks: what the resource is, and what to use instead. */
 const resources: readonly (readonly [type: RegExp, what: string, instead: string])[] = [
   [/^(?:Timeout|Immediate)$/, "a real timer", "ctx.sleep"],
   [/^(?:FSREQ|FILEHANDLE|DIRHANDLE|FSEVENT)/, "the real file system", "ctx.disk"],
@@ -17,10 +17,13 @@ const resources: readonly (readonly [type: RegExp, what: string, instead: string
   [/^ZLIB$|REQUEST$/, "Node's thread pool", "the synchronous function"],
 ];
 
-/** These call no code in real time: ticks are drained, a Blob is in memory, and the others serve the standard streams and signals. */
+/**
+ * These resources call no code in real time: ticks are drained, a Blob is in memory, and the remaining resources serve the
+ * standard streams and signals.
+ */
 const harmless = /^(?:TickObject|BLOBREADER|PIPEWRAP|TTYWRAP|WRITEWRAP|SIGNALWRAP)$/;
 
-/** Node numbers its resources, such as timers and requests for files. This takes the next number. */
+/** Node numbers its resources, such as timers and requests for files. This function takes the next number. */
 export const nextResourceId = (): number => new AsyncResource("seedquake", { requireManualDestroy: true }).asyncId();
 
 interface Escape {
@@ -30,16 +33,16 @@ interface Escape {
   readonly site: string | undefined;
   /** For work that the synchronous function creates too. */
   readonly job?: PoolJob | undefined;
-  /** Whether nothing shows that the node waits for it. Then the run has no verdict, instead of a violation. */
+  /** Whether nothing shows that the node waits for the resource. Then the run has no verdict, instead of a violation. */
   readonly isUncertain?: boolean;
 }
 
 export class Escapes {
-  /** Whether a node has used a promise in this run. Until then, none can wait for a resource. */
+  /** Whether a node has used a promise in this run. Until then, no node can wait for a resource. */
   canWait = false;
   private readonly currentTask: () => Task | undefined;
   private readonly started: Escape[] = [];
-  /** The waits for promises that the node has not created. They are harmless if those are already settled. */
+  /** The waits for promises that the node has not created. They are harmless if those promises are already settled. */
   private readonly waits = new Map<object, Escape>();
   /** The newest resource, if it is a job. */
   private lastJob: PoolJob | undefined;
@@ -109,7 +112,10 @@ export class Escapes {
     return this.started.length + this.waits.size === 0;
   }
 
-  /** After the callbacks of a handler have run: the first escape among them, or the sentence of why the run has no verdict. */
+  /**
+   * Called after the callbacks of a handler have run. Returns their first escape, or a sentence that says why the run has no
+   * verdict.
+   */
   take(): ContractViolation | string | undefined {
     if (this.isEmpty) return undefined;
     const found = [...this.started.splice(0), ...this.waits.values()].filter(({ job }) => job?.mayBeInPool ?? true);
@@ -121,7 +127,7 @@ export class Escapes {
   }
 }
 
-/** The task has thrown `error` after the end of its run, so what it had waited for was outside, whatever that was. */
+/** The task has thrown `error` after the end of its run, so it must have waited for something outside the simulation. */
 export function lateError(task: Task, error: unknown): ContractViolation {
   const advice = `it continued after the end of the run, and threw ${String(error)}`;
   return violationOf({ task, what: "a promise", advice, site: siteOf(error) });

@@ -1,19 +1,19 @@
 /**
- * Tells whether a job of node:crypto or node:zlib runs in Node's thread pool.
+ * Determines whether a job of node:crypto or node:zlib runs in Node's thread pool.
  *
- * Node announces a job to node:async_hooks also when it does the work at once, as in `pbkdf2Sync`, and no public field says which
- * it is. But a job in the pool needs a way to deliver its result: it holds a callback, under whatever name, or the same call of Node
- * makes a promise right after it, as `crypto.subtle` does since Node.js 24. If these signs miss a known job of the running Node, every
- * job counts as one of the pool.
+ * Node announces a job to node:async_hooks even when it does the work synchronously, as in `pbkdf2Sync`, and no public field
+ * distinguishes the two cases. But a job in the pool needs a way to deliver its result: either the job holds a callback, under
+ * whatever name, or the same call into Node creates a promise directly after the job, as `crypto.subtle` does since Node.js 24.
+ * If these signs miss a known job of the running version of Node, every job is treated as a job in the pool.
  */
 
 import { createHook } from "node:async_hooks";
 import { pbkdf2, webcrypto } from "node:crypto";
 import { captureStack } from "../contract/sites.ts";
 
-/** A call from other code into Node's own. */
+/** A call from other code into Node's own code. */
 interface NodeCall {
-  /** Equal for all that one call creates. */
+  /** Equal for everything that one call creates. */
   readonly key: string;
   readonly name: string;
   /** The class of `this`. */
@@ -51,7 +51,7 @@ export class PoolJob {
     this.resource = resource;
   }
 
-  /** Called inside the hook that announces the next resource, if that is a promise. */
+  /** Called inside the hook that announces the next resource, if that resource is a promise. */
   isFollowedByPromise(): void {
     this.hasPromise = currentCall()?.key === this.call?.key;
   }
@@ -75,7 +75,7 @@ export class PoolJob {
 
 let areSignsValid: boolean | undefined;
 
-/** Starts one real job with a callback and one with a promise. Nothing waits for their results. */
+/** Starts one real job with a callback and one job with a promise. Nothing waits for their results. */
 function recognizesKnownJobs(): boolean {
   const jobs: PoolJob[] = [];
   let last: PoolJob | undefined;

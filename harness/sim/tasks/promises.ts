@@ -1,7 +1,7 @@
 /**
- * Runs the promise callbacks of a node as part of its handler. After each handler the microtask queue is drained, so a callback runs
- * in the event that resolved its promise, and none is left for another node or a later run. All this begins with the first promise
- * that a node creates, or its first tick or microtask, so a synchronous protocol pays nothing for it.
+ * Runs the promise callbacks of a node as part of its handler. After each handler the microtask queue is drained, so a callback
+ * runs in the event that resolved its promise, and no callback is left for another node or a later run. All this begins with the
+ * first promise that a node creates, or its first tick or microtask, so a synchronous protocol pays nothing for it.
  */
 
 import { type AsyncLocalStorage, AsyncResource, executionAsyncId, executionAsyncResource } from "node:async_hooks";
@@ -23,7 +23,10 @@ import type { TaskTrace } from "./task-trace.ts";
 const misplaced =
   'a protocol that uses promises was run inside a promise callback (after an await, in a test, or at the top level of a module), where Node cannot run the protocol\'s own promises; write `await inMacrotask(() => ...)` around the call, with inMacrotask from "seedquake", or use runScenarios';
 
-/** For each handler. Finding the line of a wait takes a hundred times as long as the wait, so the rest of an oversized handler has none. */
+/**
+ * The limit for each handler. Finding the line of a wait takes a hundred times as long as the wait, so the remaining waits of an
+ * oversized handler get no line.
+ */
 const maxTracedPromises = 50_000;
 
 export class Promises {
@@ -37,11 +40,11 @@ export class Promises {
   readonly trace: TaskTrace | undefined;
   private readonly handler: ActiveHandler;
   private readonly escapes = new Escapes(() => this.currentTask());
-  /** What removes the hooks and listeners. Empty while promises are not watched. */
+  /** The functions that remove the hooks and listeners. Empty while promises are not watched. */
   private readonly releases: (() => void)[] = [];
   /** The node whose callbacks are being drained. */
   private node: SimNode | undefined = undefined;
-  /** The queue may also hold callbacks of the program around the simulator. This is set while no callback of a node runs. */
+  /** The queue may also hold callbacks of the program around the simulator. This flag is set while no callback of a node runs. */
   private isOutside = false;
   /** `total` before the running handler. */
   private totalBefore = 0;
@@ -53,7 +56,7 @@ export class Promises {
   private firstResourceId: number | undefined;
   /** The asynchronous context in which the run was started. */
   private outerScope: AsyncResource | undefined;
-  /** Those whose `enterWith` the running handler has called, each with its store before the run. */
+  /** The storages whose `enterWith` the running handler has called, each with the store that it had before the run. */
   private readonly entered = new Map<AsyncLocalStorage<unknown>, unknown>();
 
   constructor(handler: ActiveHandler, trace: TaskTrace | undefined) {
@@ -62,8 +65,9 @@ export class Promises {
   }
 
   /**
-   * Lets nodes use promises until the returned function is called. Watching the resources that Node creates slows every promise down.
-   * Without `watchesResources`, that function returns whether there were any, so that the run has to be repeated with it.
+   * Lets nodes use promises until the returned function is called. Watching the resources that Node creates slows every promise
+   * down. So without `watchesResources`, resources are only counted, and the returned function reports whether any were created.
+   * The run must then be repeated with `watchesResources`.
    */
   watch(watchesResources: boolean): () => boolean {
     this.servesProtocol = true;
@@ -74,7 +78,7 @@ export class Promises {
     return () => {
       const hasMissedResources = this.firstResourceId !== undefined && nextResourceId() > this.firstResourceId + 1;
       for (const release of this.releases.splice(0)) release();
-      // Node stops numbering promises only in a microtask. Until then, the next run would take them for resources.
+      // Node stops numbering promises only in a microtask. Until then, the next run would mistake promises for resources.
       if (this.hasDrained && watchesResources) drain();
       this.trace?.close();
       return hasMissedResources;
@@ -118,7 +122,7 @@ export class Promises {
   }
 
   private reportEscape(): void {
-    // `take` may start jobs of its own, which are not the node's.
+    // `take` may start jobs itself, and those jobs do not belong to the node.
     this.leaveCallback();
     const escaped = this.escapes.take();
     this.isOutside = false;
@@ -164,7 +168,9 @@ export class Promises {
     return new AsyncResource("seedquake.scope", { requireManualDestroy: true });
   }
 
-  /** `enterWith` lasts for the rest of the synchronous execution, which is the whole run. It must end with the handler. */
+  /**
+   * `enterWith` lasts for the rest of the synchronous execution, which is the whole run. Its effect must end with the handler.
+   */
   entersStore(storage: AsyncLocalStorage<unknown>): void {
     if (!this.isUsed) this.begin();
     if (this.entered.has(storage)) return;
@@ -179,14 +185,14 @@ export class Promises {
     this.entered.clear();
   }
 
-  /** The next resource of Node is ours, so it is no reason to repeat the run. */
+  /** The next resource that Node numbers belongs to the simulator, so it is not a reason to repeat the run. */
   private skipResource(): void {
     if (this.firstResourceId !== undefined) this.firstResourceId++;
   }
 
   /**
-   * Node's own modules, such as its web streams, queue microtasks that pass neither a trap nor a promise hook, and call the user's code
-   * from them. Those are the node's if they were queued during the run.
+   * Node's own modules, such as its web streams, queue microtasks that pass neither a trap nor a promise hook, and call the
+   * user's code from those microtasks. Such microtasks belong to the node if they were queued during the run.
    */
   private readonly findMicrotaskOwner = (): GuardedContext | undefined =>
     executionAsyncId() > this.outerScope!.asyncId() && executionAsyncResource() instanceof AsyncResource
@@ -202,7 +208,7 @@ export class Promises {
     return handler.task;
   }
 
-  /** `parent` is the promise that the new one waits for, after an `await` or a `then`. */
+  /** `parent` is the promise that the new promise waits for, after an `await` or a `then`. */
   private readonly created = (promise: object, parent: object | undefined): void => {
     const task = this.currentTask();
     if (task === undefined) return;

@@ -1,8 +1,8 @@
-/** Takes the unhandled rejections of a run away from the listeners of the process, which would end it or fail a test. */
+/** Takes the unhandled rejections of a run away from the listeners of the process, which would end the process or fail a test. */
 
 /**
- * `claim` returns whether the rejection belongs to the run. The others are raised again when the returned function is called.
- * `onHandled` gets a rejected promise that is awaited only later.
+ * `claim` returns whether the rejection belongs to the run. Other rejections are raised again when the returned function is
+ * called. `onHandled` gets a rejected promise that is awaited only later.
  */
 export function catchRejections(
   claim: (error: unknown, promise: object) => boolean,

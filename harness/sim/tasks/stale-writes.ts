@@ -3,36 +3,39 @@
  *
  * ## The problem
  *
- * A trace shows that two handlers have changed one field, but not what each had read. `this.count++` after a wait is correct, however often the
- * count has changed meanwhile. `this.cell = newer` is not, if the handler has compared the two only before its wait.
+ * A trace shows that two handlers have changed one field, but not what each had read. `this.count++` after a wait is correct,
+ * however often the count has changed meanwhile. `this.cell = newer` is not correct if the handler has compared the two values
+ * only before its wait.
  *
  * ## Terms
  *
- * - A *place* is a property, an entry of a Map, or a record on disk. Properties and entries are watched if they can be reached from the
- *   node's object or from what its `inspect()` returns. Private fields, the variables of a closure and the items of arrays cannot be watched.
- * - A write is *stale* if its task has read the place, another task has written it since, and the first has not read it again.
- * - To *correct* a stale write is to repeat the run, and to let the task read from the start the value that it is going to overwrite. If the
- *   violation stays the same, it does not depend on that race.
+ * - A *place* is a property, an entry of a Map, or a record on disk. Properties and entries are watched if they can be reached
+ *   from the node's object or from what its `inspect()` returns. Private fields, the variables of a closure and the items of
+ *   arrays cannot be watched.
+ * - A write is *stale* if its task has read the place, another task has written it since, and the first task has not read it
+ *   again.
+ * - To *correct* a stale write is to repeat the run, and to let the task read from the start the value that it is going to
+ *   overwrite. If the violation stays the same, it does not depend on that race.
  *
- * To watch a property is to replace it with an accessor, which a program can notice. So that is done only in runs that explain a failure,
- * and their digests are compared.
+ * To watch a property is to replace it with an accessor, which a program can notice. So that is done only in runs that explain a
+ * failure, and their digests are compared.
  */
 
 import { types } from "node:util";
 import { userSite } from "../contract/sites.ts";
 
 export interface StaleWrite {
-  /** The record of the event in which it happens. */
+  /** The record of the event in which the stale write happens. */
   readonly n: number;
-  /** The record of the event whose write it overwrites. */
+  /** The record of the event whose write is overwritten. */
   readonly changedIn: number;
   /** "cell", "data.x", or the name of a record. */
   readonly place: string;
-  /** Its line in the source. */
+  /** The line of the write in the source. */
   readonly site?: string;
 }
 
-/** What a task is to read at a place, until it writes that. */
+/** The value that a task is to read at a place, until the task writes that place. */
 export interface Correction {
   readonly task: number;
   readonly place: string;
@@ -49,9 +52,9 @@ interface Running {
 interface Place {
   readonly name: string;
   writes: number;
-  /** The record of the event with the last of them. */
+  /** The record of the event with the last write. */
   changedIn: number;
-  /** By the first record of each task that has read it: `writes` at the task's last access. */
+  /** By the first record of each task that has read the place: `writes` at the task's last access. */
   readonly seen: Map<number, number>;
 }
 
@@ -59,7 +62,7 @@ interface Place {
 const max = { depth: 4, values: 2_000 } as const;
 
 export class StaleWrites {
-  /** In the order of the run. One has no correction if the overwritten value cannot be copied. */
+  /** In the order of the run. A write has no correction if the overwritten value cannot be copied. */
   readonly all: { readonly write: StaleWrite; readonly correction: Correction | undefined }[] = [];
   private correction: Correction | undefined;
   private readonly places = new WeakMap<object, Map<unknown, Place>>();
@@ -94,7 +97,7 @@ export class StaleWrites {
     for (const restore of this.restorers.splice(0)) restore();
   }
 
-  /** Returns what the task reads, which is `value` unless that is corrected. `path` is the name of `owner`. */
+  /** Returns what the task reads, which is `value` unless the read is corrected. `path` is the name of `owner`. */
   read(owner: object, key: unknown, value: unknown, path = ""): unknown {
     const { task, correction } = this;
     if (task === undefined) return value;
@@ -121,7 +124,7 @@ export class StaleWrites {
     this.all.push({ write, correction: this.correctionOf(task, place.name, old) });
   }
 
-  /** The value is copied, since the rest of the run may change it. That is no access of the task. */
+  /** The value is copied, since the rest of the run may change it. Copying is not an access by the task. */
   private correctionOf(task: number, place: string, value: unknown): Correction | undefined {
     const { running } = this;
     this.running = undefined;
@@ -148,7 +151,7 @@ export class StaleWrites {
     return places.get(key) ?? places.set(key, { name: pathTo(path, key), writes: 0, changedIn: 0, seen: new Map() }).get(key)!;
   }
 
-  /** Returns the property's value, unless that would run a getter of the user's. */
+  /** Returns the property's value, unless reading it would run a getter in the user's code. */
   private watchProperty(owner: object, key: string, path: string): unknown {
     const plain = Object.getOwnPropertyDescriptor(owner, key)!;
     if (plain.get !== undefined) return this.placesOf(owner).has(key) ? plain.get() : undefined;
@@ -157,7 +160,7 @@ export class StaleWrites {
     this.placeOf(owner, key, path);
     const get = (): unknown => this.read(owner, key, value);
     const set = (next: unknown): void => {
-      // An object is frozen when it is sent, which stops no setter.
+      // An object is frozen when it is sent, but freezing does not stop a setter.
       if (Object.isFrozen(owner)) throw new TypeError(`Cannot assign to read only property '${key}' of object '#<Object>'`);
       this.write(owner, key, value);
       value = next;

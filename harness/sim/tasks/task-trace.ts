@@ -1,4 +1,4 @@
-/** Adds to a trace where tasks wait, and which of them an event continues. */
+/** Adds to a trace where tasks wait, and which tasks an event continues. */
 
 import type { AwaitSite } from "../contract/sites.ts";
 import type { EventLoop } from "../core/loop.ts";
@@ -10,7 +10,7 @@ import type { Task } from "./task.ts";
 /** An `await` or a `then` in the user's code whose promise is not settled. */
 interface Wait extends AwaitSite {
   readonly sinceUs: number;
-  /** The number of the callback or handler that began it. */
+  /** The number of the callback or handler that began the wait. */
   readonly turn: number;
 }
 
@@ -23,7 +23,10 @@ export class TaskTrace {
   private readonly running = new Map<Task, string | undefined>();
   private readonly continued = new Map<number, string | undefined>();
   private turn = 0;
-  /** The timeouts that were logged as uncaught, by their promises, and the errors of those that were awaited later, by their log events. */
+  /**
+   * The timeouts that were logged as uncaught, by their promises, and the errors of the timeouts that were awaited later, by
+   * their log events.
+   */
   private readonly timeouts = new Map<object, readonly [event: object, error: Error]>();
   private readonly awaitedLater = new Map<unknown, Error>();
 
@@ -36,7 +39,7 @@ export class TaskTrace {
   waits(promise: object, parent: object, task: Task, place: AwaitSite | undefined): void {
     if (place === undefined) return;
     const own = this.pending.get(task) ?? this.pending.set(task, new Map()).get(task)!;
-    // V8 wraps an awaited value that is no promise in one, which looks like a wait too.
+    // V8 wraps an awaited value that is not a promise in a new promise, which also looks like a wait.
     if (own.get(parent)?.isAwait === true) own.delete(parent);
     own.set(promise, { ...place, sinceUs: this.loop.nowUs, turn: this.turn });
     if (!this.running.has(task)) this.running.set(task, undefined);
@@ -110,11 +113,13 @@ export class TaskTrace {
     }
   }
 
-  /** The innermost comes first. A function begins to wait before its caller does, and its later waits begin in later turns. */
+  /**
+   * The innermost wait comes first. A function begins to wait before its caller does, and its later waits begin in later turns.
+   */
   private waitsOf(task: Task): Wait[] {
     const all = [...(this.pending.get(task)?.values() ?? [])];
     all.sort((a, b) => Number(b.isAwait) - Number(a.isAwait) || b.turn - a.turn);
-    // The task has gone past a `then` from before its last `await`, such as that of the loser of a race.
+    // The task has gone past a `then` from before its last `await`, such as the `then` on the loser of a race.
     return all.filter(({ isAwait, turn }) => isAwait || !all[0]!.isAwait || turn >= all[0]!.turn);
   }
 }

@@ -1,9 +1,9 @@
-/** A task is the work that one call of a handler has begun, including all that it does after an `await`. */
+/** A task is the work that one call of a handler has begun, including everything that the handler does after an `await`. */
 
 import type { NodeId } from "../../protocol.ts";
 
 export interface Task {
-  /** The ctx of the incarnation that it belongs to. */
+  /** The ctx of the incarnation that the task belongs to. */
   readonly context: { readonly id: NodeId };
   /** The handler's kind, and what it was called with. */
   readonly kind: number;

@@ -18,7 +18,7 @@ export class KnownFindings {
     this.clock = clock;
   }
 
-  /** Those that have occurred so far, in order. */
+  /** The known findings that have occurred so far, in order. */
   get occurred(): readonly Stop[] {
     return [...this.firsts.values()];
   }

@@ -82,7 +82,7 @@ export function momentOf(
   }
 }
 
-/** The `type` of a message; "" without one. */
+/** The `type` of a message; "" if the message has no type. */
 export function typeOf(message: unknown): string {
   const type = typeof message === "object" && message !== null ? (message as { readonly type?: unknown }).type : undefined;
   return typeof type === "string" ? type : "";
@@ -90,7 +90,7 @@ export function typeOf(message: unknown): string {
 
 export type Side = "before" | "after";
 
-/** The watches for one kind of moment: those for a certain name, and those for any. */
+/** The watches for one kind of moment: the watches for a specific name, and the watches for any name. */
 interface WatchesByName {
   readonly named: Map<string, readonly Watch[]>;
   any: readonly Watch[];
@@ -137,7 +137,7 @@ const slotCount = 30;
 /** All faults that wait for moments. Indexed by kind and name, as almost no event has a fault that waits for it. */
 export class Watches {
   private readonly slots = new Array<WatchesByName | undefined>(slotCount).fill(undefined);
-  /** The order in which they were added, and in which they fire at the same moment. */
+  /** The order in which the watches were added, and in which they fire at the same moment. */
   private readonly turns = new Map<Watch, number>();
   private turn = 0;
 
@@ -160,13 +160,16 @@ export class Watches {
     this.slots.fill(undefined);
   }
 
-  /** The moment has come on this node: counts it, and returns the watches that have waited for this one, if any. Pass them to `fire`. */
+  /**
+   * The moment has come on this node: counts it, and returns the watches that have waited for this occurrence, if any. Pass them
+   * to `fire`.
+   */
   due(node: { readonly id: string }, at: Side, what: MomentWord, name: string): Watch[] | undefined {
     const due = countMoment(this.slots[slotOf(at, what)], node.id, name, undefined);
     return isEffect(what) && what !== "effect" ? countMoment(this.slots[slotOf(at, "effect")], node.id, name, due) : due;
   }
 
-  /** Starts their faults. */
+  /** Starts the faults of these watches. */
   fire(due: Watch[]): void {
     due.sort((one, other) => this.turns.get(one)! - this.turns.get(other)!);
     for (const watch of due) this.remove(watch);
@@ -195,7 +198,7 @@ export class Watches {
   }
 }
 
-/** Counts a moment for the watches that wait for it; returns `due` with those whose count is complete. */
+/** Counts a moment for the watches that wait for it; returns `due` extended by the watches whose count is complete. */
 function countMoment(
   waiting: WatchesByName | undefined,
   node: string,

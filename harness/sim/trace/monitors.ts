@@ -24,7 +24,7 @@ interface Hook<Source> {
 /** The hooks for one name of a fact, type of message or goal. */
 interface Subscription<Source> {
   readonly hooks: Hook<Source>[];
-  /** Whether it has occurred in this run. Saves adding its name to a set at each event. */
+  /** Whether the fact, message or goal has occurred in this run. This flag avoids adding its name to a set at each event. */
   hasOccurred: boolean;
 }
 type Hooks<Source> = Map<string, Subscription<Source>>;
@@ -100,7 +100,7 @@ export class Monitors {
   /** True during the final check of a monitor that is still waiting for something. */
   isOverdue = false;
   private readonly invariants: { readonly name: string; readonly monitor: Monitor }[] = [];
-  /** Names of all facts that were stated. */
+  /** Names of all facts that were recorded. */
   readonly statedFacts = new Set<string>();
   private readonly observedMessages = new Set<string>();
   private readonly reachedGoals = new Set<string>();
@@ -137,7 +137,7 @@ export class Monitors {
     }
   }
 
-  /** Whether a monitor has anything that is called. Without that its invariant would hold in every run, whatever happens. */
+  /** Whether a monitor has any hook that is called. Without a hook, its invariant would hold in every run, whatever happens. */
   private canObserve(invariant: string, monitor: unknown): boolean {
     const keys = typeof monitor === "object" && monitor !== null ? Object.keys(monitor) : undefined;
     // An empty monitor is empty on purpose.
@@ -199,7 +199,7 @@ export class Monitors {
     return this.judges.some((monitor) => monitor.awaits?.() === true);
   }
 
-  /** Monitors that observed nothing by now. Those that only follow crashes, restarts and the heal are not among them. */
+  /** The monitors that have observed nothing so far. Monitors that only follow crashes, restarts and the heal are excluded. */
   silentChecks(): readonly SilentCheck[] {
     return this.invariants.flatMap(({ name, monitor }) => {
       const missing = monitor.unexercised?.();
@@ -343,7 +343,7 @@ export class Monitors {
     this.notify("onMembers", (monitor) => monitor.onMembers?.(members, undecided));
   }
 
-  /** Adds a monitor of the simulator's own. It hears each event after the selectors. */
+  /** Adds one of the simulator's internal monitors. The monitor receives each event after the selectors. */
   observe(name: string, monitor: Monitor): void {
     this.listen({ name, monitor });
   }

@@ -79,7 +79,10 @@ export class Recorder {
     this.counts[kind]!++;
   }
 
-  /** Adds a record to the trace and returns its number, which others state as their cause. Only to be called while `tracing`. A hidden one has 0. */
+  /**
+   * Adds a record to the trace and returns its number, which other records name as their cause. Returns 0 for a hidden record.
+   * Call this only while `tracing`.
+   */
   record(node: NodeId, cause: number, bare: BareRecord<TraceRecord>, site?: string): number {
     if (this.hidden !== undefined && [node, Object(bare).from, Object(bare).to].includes(this.hidden)) return 0;
     const n = this.trace.length + 1;
@@ -91,7 +94,7 @@ export class Recorder {
     return n;
   }
 
-  /** Keeps one value of a metric beside a trace. Metrics are not part of the digest. */
+  /** Keeps one value of a metric in a traced run. Metrics are not part of the digest. */
   sample(node: NodeIdentity, kind: Sample["kind"], name: string, value: number, labels?: Labels): void {
     this.exporter?.add(node, labels === undefined ? { kind, name, value } : { kind, name, value, labels });
     if (!this.tracing) return;

@@ -1,4 +1,4 @@
-/** What nodes report through `inspect()` after each handler, as the fields that changed. Kept only beside a trace. */
+/** What nodes report through `inspect()` after each handler, as the fields that changed. Kept only in a traced run. */
 
 import type { NodeIdentity } from "../model/node-identity.ts";
 import type { InspectFailed, NodeState } from "../model/trace.ts";
