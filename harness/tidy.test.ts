@@ -439,6 +439,13 @@ describe("the source tree", () => {
     expect(silent).toEqual([]);
   });
 
+  it('writes "is not a violation", in messages and in comments', () => {
+    const wrong = shipped.flatMap(({ path, lines }) =>
+      lines.flatMap((line, i) => (/(?<!\bthere )\b(?:is|are|was|were) no violation/i.test(line) ? [`${path}:${i + 1}`] : [])),
+    );
+    expect(wrong).toEqual([]);
+  });
+
   it("lets nothing escape the type checker", () => {
     const escapes = [...harness, ...protocols]
       .filter(notItself)

@@ -21,7 +21,7 @@ describe("toBeLinearizable", () => {
     expect(stale()).not.toBeLinearizable("register");
   });
 
-  it("says which answers cannot be right", () => {
+  it("says which answers cannot be correct", () => {
     expect(() => expect(stale()).toBeLinearizable("register")).toThrow(
       /linearizable \(register\), found it invalid\n\n.*read.*1/,
     );

@@ -29,7 +29,7 @@
  *
  * 1. Seeds 1-50, 51-100, 101-150 and 151-200 are handed out. The workers begin with the first two.
  * 2. The second worker stops at seed 70, and goes on with 101-150. Nothing is counted yet, because the oldest batch is still
- * running.
+ *    running.
  * 3. Seeds 1-50 come back, and are counted and written to the journal. Seeds 201-250 are handed out.
  * 4. Seeds 51-70 are counted, and the last of them ends the campaign. The pending batches are dropped, whatever they have found.
  *

@@ -38,7 +38,7 @@ export interface Progress {
   readonly runs: number;
   readonly of: number;
   readonly violations?: number;
-  /** It is set once a row of the table has exceeded a limit, which is no violation of its run. */
+  /** It is set once a row of the table has exceeded a limit, which is not a violation of its run. */
   readonly exceedsLimit?: boolean;
   /** How many of the runs were in the journal. */
   readonly resumed?: number;

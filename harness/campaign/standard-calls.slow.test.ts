@@ -93,7 +93,7 @@ it("never fires a module's timer, and has no verdict only for the protocols that
   expect(said).toContain("the timer that the package cache sets while it is imported never fires");
 });
 
-it("a test for a feature of fetch, which makes Node load that, is no violation", () => {
+it("a test for a feature of fetch, which makes Node load that, is not a violation", () => {
   const built = pathToFileURL(join(import.meta.dirname, "../../dist/harness/sim/testing/async-world.js")).href;
   // The first reading in a process is the one that matters.
   const code = `import { alone } from ${JSON.stringify(built)};

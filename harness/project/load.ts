@@ -313,7 +313,7 @@ export function readRecorded(file: string, scenario: Scenario, seed: number, out
   return { digest: found.foundDigest, where, report: readJson(join(outDir, basename(String(found.folder)), "failure.json")) };
 }
 
-/** A file of the reports folder, as data; undefined when there is none, or it is no JSON: reports come and go. */
+/** A file of the reports folder, as data; undefined when there is none, or it is not JSON: reports come and go. */
 export function readReport(outDir: string, name: string): unknown {
   return readJson(join(outDir, name));
 }

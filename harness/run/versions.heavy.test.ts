@@ -130,7 +130,7 @@ test.each([
 test.each([
   ["old", "", 0],
   ["new", "options: { version: 0 }", 1],
-])("it is no violation if the %s version cannot start", (version, lines, old) => {
+])("it is not a violation if the %s version cannot start", (version, lines, old) => {
   expect(runTraced(prepared(lines, old), 1)).toMatchObject({
     verdict: "unknown",
     unknown: expect.stringContaining(`the ${version} version does not start`),

@@ -295,7 +295,7 @@ export interface Scenario {
   readonly line: number;
 }
 
-/** The fields are those of `FailureRecord`. Only `check` may be known if the regression runs from its own copy. */
+/** It has the same fields as `FailureRecord`. Only `check` may be known if the regression runs from its own copy. */
 export interface RecordedFailure {
   readonly check?: string | undefined;
   /** For a regression of a suite: its `check`, or else the check that its note names, such as `contract`. */

@@ -140,7 +140,7 @@ class Grants {
 }
 
 export const holder: Selector = {
-  states: "the client that considers itself the holder of the lock, rightly or not",
+  states: "the client that considers itself the holder of the lock, correctly or not",
   track() {
     let holder: NodeId | undefined;
     return {

@@ -181,7 +181,7 @@ export const mutants: readonly Mutant[] = [
     "never-waits-longer",
     undefined,
     { proposer: NeverWaitsLonger },
-    "A proposer uses the same timeout for every attempt. If choosing a value takes longer, it replaces its own proposals for ever (Paxos Made Simple §2.4: progress depends on timeouts, and the right length is unknown).",
+    "A proposer uses the same timeout for every attempt. If choosing a value takes longer, it replaces its own proposals for ever (Paxos Made Simple §2.4: progress depends on timeouts, and the correct length is unknown).",
     {
       scenario: "paxos-slow-links.yaml",
       why: "needs links on which a prepare request and its promises always take longer than the timeout; on those of the general scenario they usually do not",
@@ -191,7 +191,7 @@ export const mutants: readonly Mutant[] = [
     "acceptances-counted-by-value",
     "P07",
     { learner: CountsValues },
-    "A learner counts the acceptors of a value regardless of the proposal number. Two acceptances under different numbers are no majority for either, and a later proposal may have another value.",
+    "A learner counts the acceptors of a value regardless of the proposal number. Two acceptances under different numbers are not a majority for either, and a later proposal may have another value.",
   ),
   mutant(
     "acceptances-counted-as-messages",

@@ -165,7 +165,7 @@ const rules = [
   {
     name: "cannot-compare",
     status: "inconclusive",
-    when: "The check is listed, but its counterexample can decide nothing. It cannot be loaded; or it passes after a message or fact was renamed, and less than half of the recorded seeds fail as before; or only a shrunk story could tell, and `--shrink none` was given. Stalls that were not confirmed also end here, if one like them was no stall.",
+    when: "The check is listed, but its counterexample can decide nothing. It cannot be loaded; or it passes after a message or fact was renamed, and less than half of the recorded seeds fail as before; or only a shrunk story could tell, and `--shrink none` was given. Stalls that were not confirmed also end here, if a similar run was not a stall.",
     history:
       "A commit renames the message for which a crash in the counterexample waits. The bug is still there, but the counterexample passes.",
     action: `if this is the same bug, ${recordAgain}`,

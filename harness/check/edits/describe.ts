@@ -152,7 +152,7 @@ function describeIsolated(behind: readonly Reading[], { history, edits, hasFault
   const hasOthers = (replica: NodeId): boolean => [...origins.values()].some((origin) => origin !== replica);
   const isolated = behind.map(({ replica }) => replica).filter((replica) => hasOthers(replica) && !synchronized.has(replica));
   if (isolated.length === 0) return "";
-  return ` ${listWords(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, check that the glue starts the library's synchronization, with the right URL and document.`;
+  return ` ${listWords(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, check that the glue starts the library's synchronization, with the correct URL and document.`;
 }
 
 /** Says what became of the last read of the first of these replicas. It has no full stop. */

@@ -139,7 +139,7 @@ export function checkStaleness(history: History, model: Model, boundMs = Infinit
     else [tooLittle, core] = [us, (result.core ?? [result.culprit!]).map(({ place }) => place)];
   }
   if (enough === Infinity) {
-    found.add("no-bound", core, () => "These operations cannot all be right, however old the reads may be.");
+    found.add("no-bound", core, () => "These operations cannot all be correct, however old the reads may be.");
     return resultOf(name, found);
   }
   const stalenessMs = enough / 1000;

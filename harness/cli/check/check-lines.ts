@@ -123,7 +123,7 @@ function explainVerdict(judgement: Judgement, model: Model, witness: boolean): r
   if (core !== undefined && core.length > 0) {
     lines.push(
       "",
-      core.length === 1 ? "  This result cannot be right:" : `  These ${core.length} operations cannot all be right:`,
+      core.length === 1 ? "  This result cannot be correct:" : `  These ${core.length} operations cannot all be correct:`,
     );
     lines.push(...operationLines(core.slice(0, SHOWN), model));
     if (core.length > SHOWN) lines.push(`    ... and ${core.length - SHOWN} more`);

@@ -19,7 +19,7 @@ const ofProcess = aliasFault(crashFault({ word: "crash", doc, effect, whose: "wh
 
 function lacking(container: unknown): WhyUnfit {
   return (node, traits) => {
-    if (traits === undefined) return `${node} is no simulated container or pod; remove "container"`;
+    if (traits === undefined) return `${node} is not a simulated container or pod; remove "container"`;
     if (container === "any" || traits.names.some((name) => name === container)) return undefined;
     return `${node} has no container "${container}" that keeps running; expected one of ${[...traits.names, "any"].join(", ")}`;
   };

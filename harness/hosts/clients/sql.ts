@@ -238,7 +238,7 @@ class SqlClient<Connection extends SqlConnection> {
     return rows.length > 0;
   }
 
-  /** Returns a connection to a server that has everything up to the mark, so that its lag is no violation. */
+  /** Returns a connection to a server that has everything up to the mark, so that its lag is not a violation. */
   private async catchUp(server: string, mark: string, signal: AbortSignal, advice = ""): Promise<Connection> {
     const connection = await this.sql.open(server, signal);
     for (let poll = 0; poll < catchUpPolls; poll++) {

@@ -143,7 +143,7 @@ describe("a program that ends", { tags: "gate" }, () => {
     expect(run(["processor"], { onCall }).cluster.stop).toMatchObject({
       check: "cannot-host",
       sentence: expect.stringMatching(
-        /^seedquake failed while it ran a, which is no fault of the program: RangeError: a bug of ours/,
+        /^seedquake failed while it ran a, which is not the program's fault: RangeError: a bug of ours/,
       ),
     });
   });

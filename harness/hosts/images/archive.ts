@@ -210,7 +210,7 @@ class Listing {
       return schema.parse(JSON.parse(String(document)));
     } catch (error) {
       const issue = error instanceof z.ZodError ? error.issues[0] : undefined;
-      const problem = issue === undefined ? "it is no JSON" : [...issue.path, issue.message].join(": ");
+      const problem = issue === undefined ? "it is not JSON" : [...issue.path, issue.message].join(": ");
       throw new ImageError(`${this.name}: ${quoted(member)} is not valid (${problem}); save the image again`);
     }
   }

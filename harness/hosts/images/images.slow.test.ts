@@ -132,7 +132,7 @@ describe("an image", () => {
     expect(listReal(at("cache")).filter((line) => /^\S*(mine|new|out)|^\S+ link/.test(line))).toEqual([]);
 
     await writeArchive(at("b.tar"), [{ name: "db", layers: [[{ name: "x", type: "link", linkname: at("mine") }]] }]);
-    await expect(find("db", "b.tar").then(treeOf)).rejects.toThrow("which is no file of the image");
+    await expect(find("db", "b.tar").then(treeOf)).rejects.toThrow("which is not a file of the image");
   });
 
   it("may have a layer without padding, as `umoci insert` writes it", async () => {

@@ -93,7 +93,7 @@ export function stackLayers(layers: readonly (readonly LayerEntry[])[]): FileTre
       }
       const original = tree.get(placeOf(tree, resolve("/", rest.to!)));
       if (original === undefined || original.kind === "directory")
-        throw new ImageError(`the hard link ${quoted(path)} leads to ${quoted(rest.to!)}, which is no file of the image`);
+        throw new ImageError(`the hard link ${quoted(path)} leads to ${quoted(rest.to!)}, which is not a file of the image`);
       tree.put(path, original);
     }
   }

@@ -116,5 +116,5 @@ function explained(what: string, error: Error): ImageError {
   if (error instanceof ImageError) return error;
   if ("syscall" in error) return new ImageError(`${what} cannot be unpacked: ${error.message}`);
   if (/unexpected (?:end|EOF)/i.test(error.message)) return new ImageError(`${what} is truncated; save or copy it again`);
-  return new ImageError(`${what} is damaged, or is no tar archive (${error.message}); write it with \`docker save -o\``);
+  return new ImageError(`${what} is damaged, or is not a tar archive (${error.message}); write it with \`docker save -o\``);
 }

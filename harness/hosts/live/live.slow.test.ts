@@ -131,7 +131,7 @@ describe("an ordinary app with --live", () => {
       "hosts paid",
       "on 127.0.0.1",
     ]);
-    expect(lines).toContain(`seedquake: refused a connection to real.invalid:${port}, which is no part of this run`);
+    expect(lines).toContain(`seedquake: refused a connection to real.invalid:${port}, which is not part of this run`);
     expect(reached).toBe(0);
   });
 });

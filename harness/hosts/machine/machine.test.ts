@@ -61,6 +61,6 @@ it("a broken invariant of the machine ends the run without a violation", () => {
   const cluster = boot(function* () {
     yield Number.NaN;
   });
-  expect(() => runUntil(cluster, 1)).toThrow(/no fault of the program.*the next task of a machine has a time/);
+  expect(() => runUntil(cluster, 1)).toThrow(/not the program's fault.*the next task of a machine has a time/);
   expect(cluster.stop?.family).toBe("budget");
 });

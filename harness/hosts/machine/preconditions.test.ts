@@ -24,7 +24,7 @@ function failureOf(work: (files: Files, file: Entry) => void): string | undefine
 
 it("a file refuses an offset or a size that is negative or not whole", () => {
   expect(failureOf((files, file) => files.write(file, 1, bytes))).toBeUndefined();
-  expect(failureOf((files, file) => files.write(file, -1, bytes))).toMatch(/no fault of the program.*whole numbers.*files\.ts/);
+  expect(failureOf((files, file) => files.write(file, -1, bytes))).toMatch(/not the program's fault.*whole numbers.*files\.ts/);
   expect(failureOf((files, file) => files.truncate(file, 1.5))).toContain("whole numbers");
   expect(failureOf((files, file) => files.allocate(file, 0, -1))).toContain("whole numbers");
 });

@@ -195,8 +195,8 @@ function describeExpectation(scenario: Scenario): string {
       ? `The expected result is ${which} within ${countOf(expect.within, "run")}.`
       : `The expected result is ${which}.`;
   }
-  if (explicit !== undefined) return "The expected result is no violation.";
-  return `The expected result is no violation in ${countOf(runs, "run")}${describeRequirements(scenario)}.`;
+  if (explicit !== undefined) return "No violation is expected.";
+  return `No violation is expected in ${countOf(runs, "run")}${describeRequirements(scenario)}.`;
 }
 
 /** The conditions under which a campaign without a violation counts as a proof. */

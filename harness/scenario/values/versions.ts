@@ -108,7 +108,8 @@ export function readImpliedUpgrade(
 
 function whyIncompatible(old: System, current: System): string | undefined {
   const [before, after] = [worldOf(old), worldOf(current)];
-  if (before.runs !== after.runs) return `both versions must be of one kind, and ${old.name} is no ${after.runs}`;
+  if (before.runs !== after.runs)
+    return `both versions must be of one kind, and ${old.name} is not ${after.runs === "app" ? "an" : "a"} ${after.runs}`;
   if (before.isLive !== after.isLive) return "only one of the two versions runs on real processes; run both with --live";
   if (old.transport !== current.transport)
     return `the old version uses the transport ${old.transport}, and the new one ${current.transport}; both need the same`;

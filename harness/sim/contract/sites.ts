@@ -20,7 +20,7 @@ export function mapStacks(map: (format: Format) => Format): void {
   asWritten = map;
 }
 
-/** By the file and the position that V8 reports, as a look-up in a source map is slow. */
+/** A cache by the file and the position that V8 reports, because a lookup in a source map is slow. */
 const known = new Map<string, Map<number, string | undefined>>();
 
 /** The deepest call on ctx is Log.append; one more frame is its caller. */

@@ -16,7 +16,7 @@ export class RunTooLongError extends CannotHostError {}
 /** The sentence for an exception in seedquake's own code, while it served the program of a node. */
 export function describeOwnError(node: string, error: unknown): string {
   const place = error instanceof Error ? /^\s+at (.*)$/m.exec(error.stack ?? "")?.[1] : undefined;
-  return `seedquake failed while it ran ${node}, which is no fault of the program: ${String(error)}${place === undefined ? "" : ` in ${place}`}; please report this`;
+  return `seedquake failed while it ran ${node}, which is not the program's fault: ${String(error)}${place === undefined ? "" : ` in ${place}`}; please report this`;
 }
 
 export interface ContractViolation {

@@ -88,7 +88,7 @@ export class Recorder {
     const n = this.trace.length + 1;
     const fields = withBytesAsText(bare);
     if (fields !== bare && bare.kind === "send") this.binaryMessages.set(n, bare.message);
-    // With a spread, V8 would give each record a hidden class of its own, which takes memory and slows down all that reads the trace.
+    // With a spread, V8 would give each record a new hidden class, which takes memory and slows down every reader of the trace.
     const record = Object.assign({ n, atUs: this.loop.nowUs, node, cause }, fields);
     this.trace.push((site === undefined ? record : Object.assign(record, { site })) as TraceRecord);
     return n;

@@ -15,7 +15,7 @@ export class StateHistory {
     this.recorder = recorder;
   }
 
-  /** Compares the node's state with the one after its last handler. `inspect` returns a copy of it as plain data, or throws. */
+  /** Compares the node's state with its previous state. `inspect` returns a copy of the state as plain data, or throws. */
   record(node: NodeIdentity, inspect: () => unknown): void {
     if (node.id === this.recorder.hidden) return;
     const { incarnation } = node;

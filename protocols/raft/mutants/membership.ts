@@ -206,7 +206,7 @@ export const membershipMutants: readonly Mutant[] = [
   defineMutant(
     "timer-stops-outside-the-cluster",
     undefined,
-    "A server whose election timeout passes while it is no member does not set the timer again, so once it has been added it never stands for election (hashicorp/raft commit 4c81de3).",
+    "A server whose election timeout passes while it is not a member does not set the timer again, so once it has been added it never stands for election (hashicorp/raft commit 4c81de3).",
     TimerStopsOutsideTheCluster,
   ),
   defineMutant(

@@ -91,7 +91,7 @@ function failureLines({ scan, problem: [first, ...rest] = [] }: Observation, nod
 function lateLines({ hosts }: Entry, seen: SeenServices): string[] {
   const silent = hosts.flatMap(({ name }) => (seen.get(name)?.ports.length === 0 ? name : []));
   if (silent.length === 0 || silent.length === hosts.length) return [];
-  return [`note: only ${silent.join(", ")} did not listen yet; remove from \`connect\` any service that is no server`];
+  return [`note: only ${silent.join(", ")} did not listen yet; remove from \`connect\` any service that is not a server`];
 }
 
 /** One start is enough unless it shows that the guess cannot work. */

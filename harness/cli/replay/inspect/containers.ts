@@ -15,6 +15,6 @@ export function checkContainer(flag: string, { node, container }: NodeContainer,
   if (isProxy)
     throw new UsageError(`${flag}: expected a pod, but ${node} stands for a Service; name one of its pods`, "option-value");
   if (container === undefined || containers.includes(container)) return;
-  const advice = containers.length === 0 ? `it is no pod, so write ${flag} ${node}` : `it has ${containers.join(", ")}`;
+  const advice = containers.length === 0 ? `it is not a pod, so write ${flag} ${node}` : `it has ${containers.join(", ")}`;
   throw new UsageError(`${flag}: expected a container of ${node}, found ${container}; ${advice}`, "option-value");
 }

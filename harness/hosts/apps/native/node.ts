@@ -32,7 +32,7 @@ export interface NodeHost extends Pick<ProcessHost, "id" | "isClient" | "address
   readonly ctx: ClusterView;
 }
 
-/** An error in the app's file is no fault of the program. @throws CannotHostError */
+/** An error in the app's file is not the program's fault. @throws CannotHostError */
 export function fromAppFile<T>({ id }: Pick<NodeHost, "id">, call: () => T): T {
   try {
     return call();

@@ -159,7 +159,7 @@ class MongodbClient {
     return (await this.entries(await this.open(server, signal)).findOne({ _id })) === null;
   }
 
-  /** Reads a secondary once it has caught up, so that its lag is no violation. An arbiter has no data, and fails. */
+  /** Reads a secondary once it has caught up, so that its lag is not a violation. An arbiter has no data, and fails. */
   private async readSecondary(
     primary: Mongo.MongoClient,
     server: string,

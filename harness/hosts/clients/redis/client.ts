@@ -152,7 +152,7 @@ function operate(op: Operation, store: Store, workload: string, keysOfSet: reado
   return operateOnKey(op, store, workload.endsWith("counter") ? 0 : null);
 }
 
-/** Waits until a server has everything that the primary has now, so that its lag is no violation. */
+/** Waits until a server has everything that the primary has now, so that its lag is not a violation. */
 async function catchUp(server: Redis, primary: Connection, signal: AbortSignal): Promise<void> {
   const mark = `seedquake:mark:${crypto.randomUUID()}`;
   await primary.set(mark, 1);

@@ -26,7 +26,7 @@ import { restartPolicyProblem } from "./restart-policy.ts";
 function checkServices(where: string, names: readonly string[], { services }: Project): void {
   const unknown = names.find((name) => !Object.hasOwn(services, name));
   if (unknown !== undefined)
-    throw new ImageError(`${where} has "${unknown}", which is no service; ${didYouMean(unknown, Object.keys(services))}`);
+    throw new ImageError(`${where} has "${unknown}", which is not a service; ${didYouMean(unknown, Object.keys(services))}`);
 }
 
 export function wantedImagesOf(project: Project): WantedImage[] {

@@ -35,7 +35,7 @@ function rolesOf({ workloads }: Manifests, settings: KubernetesSettings, { roles
   const names = workloads.map(({ name }) => name);
   const unknown = settings.unharmed?.find((name) => !names.includes(name));
   if (unknown !== undefined)
-    throw new ImageError(`\`unharmed\` has "${unknown}", which is no workload; ${didYouMean(unknown, names)}`);
+    throw new ImageError(`\`unharmed\` has "${unknown}", which is not a workload; ${didYouMean(unknown, names)}`);
   const clash = names.find((name) => Object.hasOwn(roles, name));
   if (clash !== undefined) throw new ImageError(`${clash} is both a role and a workload; rename the role`);
   const present = workloads.filter(({ pods }) => pods.length > 0);

@@ -46,7 +46,7 @@ export function guard(where?: Whereabouts): void {
   const routes = (): Routes => (where === undefined ? noRoutes : (JSON.parse(fs.readFileSync(where.routes, "utf8")) as Routes));
   const told = new Set<string>();
   const tell = (what: string): void => {
-    if (where !== undefined && !told.has(what)) console.error(`seedquake: refused ${what}, which is no part of this run`);
+    if (where !== undefined && !told.has(what)) console.error(`seedquake: refused ${what}, which is not part of this run`);
     told.add(what);
   };
   guardSockets(where, routes, tell);

@@ -155,7 +155,7 @@ export class DatabaseUse {
         }
         if (!this.isCreating && performance.now() > untilMs)
           this.stop(
-            `${news.write} was not sent, because the app has not connected to ${this.main.join(" or ")}, and may be using a database of your own; ${advice}. If that is right already, let \`ready\` send a request that reads from the database`,
+            `${news.write} was not sent, because the app has not connected to ${this.main.join(" or ")}, and may be using a database of your own; ${advice}. If that is already correct, let \`ready\` send a request that reads from the database`,
           );
         await sleep(scanEveryMs.first);
         this.refuseOtherServers();

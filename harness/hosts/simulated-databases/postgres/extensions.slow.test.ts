@@ -31,7 +31,7 @@ it("one that the code names is loaded, with those that it requires", async () =>
   expect(await run(scenario("named", sql))).toMatchObject({ status: 0 });
 });
 
-it("one whose name is computed is no violation, and the message says what to add", async () => {
+it("one whose name is computed is not a violation, and the message says what to add", async () => {
   const { status, said } = await run(scenario("computed", '["create extension", "hstore"].join(" ")'));
   expect([status, said]).toEqual([3, expect.stringContaining('postgres({ extensions: ["hstore"] })')]);
 });

@@ -145,7 +145,8 @@ export const verdictRules = {
     fails: "two requests do, of which the second should have been refused",
   },
   "appended-amount": {
-    reason: "An appended row is data if it holds a number that the request sends, copies or adds to another, and that is no id",
+    reason:
+      "An appended row is data if it holds a number that the request sends, copies or adds to another, and that is not an id",
     passes: "an extra row in a log names the order",
     fails: "it has the order's total, as a payment does",
   },
@@ -179,7 +180,7 @@ export const verdictRules = {
     fails: "both have a voucher such as 482-113-907",
   },
   "plain-removal": {
-    reason: "A `DELETE` only takes away, so it redeems nothing, and a count that it lowers is right if that happens once",
+    reason: "A `DELETE` only takes away, so it redeems nothing, and a count that it lowers is correct if that happens once",
     passes: "two `DELETE` requests lower a count of items to 0",
     fails: "two `POST` requests do",
   },
