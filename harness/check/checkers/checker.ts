@@ -10,7 +10,7 @@ import type { Violation } from "./violation.ts";
 
 export type { Violation };
 
-/** What a finding rests on, for reports to draw. Plain data; operations are indexes into the history. */
+/** The evidence for a finding, which reports display. Plain data; operations are indexes into the history. */
 export interface Evidence {
   /** The model that judged the history, and the part (key) that is invalid or unknown. */
   readonly model?: string;
@@ -21,14 +21,20 @@ export interface Evidence {
   readonly expected?: readonly unknown[];
   /** The fewest operations that show the violation. */
   readonly core: readonly number[];
-  /** An order that explains everything, or all that returned before the culprit; with the model's state after each. */
+  /**
+   * An order that explains all operations, or all operations that returned before the culprit. Each entry has the model's state
+   * after its operation.
+   */
   readonly order?: readonly { readonly operation: number; readonly atUs: number; readonly state: string }[];
-  /** What a checker found that looks for anomalies, and not for an order. */
+  /** The anomalies that were found by a checker that looks for anomalies rather than for an order. */
   readonly anomalies?: readonly Anomaly[];
 }
 
 export type Finding = {
-  /** What the user should know whatever the verdict, such as what was left untested. Sentences without a stop. */
+  /**
+   * What the user should know whatever the verdict, such as what was left untested. Each note is a sentence without a final
+   * period.
+   */
   readonly notes?: readonly string[];
   /** Like `notes`, but for events of this run, which reports show with a count and a seed. */
   readonly observations?: readonly Observation[];
@@ -43,23 +49,29 @@ export type Finding = {
 } & (
   | { readonly verdict: "valid"; readonly sentence?: string }
   | { readonly verdict: "invalid"; readonly violation: Violation }
-  /** `code` is what `seedquake explain` explains. */
+  /** `code` is the code for `seedquake explain`. */
   | { readonly verdict: "unknown"; readonly sentence: string; readonly code: Code }
 );
 
 /** A checker is pure: the same subject gives the same finding on every machine, so its budgets are counted and never timed. */
 export interface Checker<Subject = Recording> {
-  /** Its word under `check:` and `expect:`. */
+  /** The checker's name under `check:` and `expect:`. */
   readonly name: string;
-  /** What it demands, in a sentence. */
+  /** What the checker demands, in a sentence. */
   readonly demands: string;
-  /** It also judges the scenarios that name this other checker. */
+  /** This checker also judges the scenarios that name this other checker. */
   readonly comesWith?: string;
-  /** It judges only scenarios that name it under `check:`. */
+  /** The checker judges only scenarios that name it under `check:`. */
   readonly onRequest?: true;
-  /** What is asked of each server once the time to settle is over, given the workload's settings. Each gets the field `replica`. */
+  /**
+   * The operations that are sent to each server once the time to settle is over, given the workload's settings. Each operation
+   * gets the field `replica`.
+   */
   lastReads?(settings: unknown): readonly Op[];
-  /** What a recording must have for the check to mean anything. A campaign in which no run has it is inconclusive, and says `otherwise`. */
+  /**
+   * What a recording must have for the check to mean anything. A campaign in which no run meets this need is inconclusive, and
+   * says `otherwise`.
+   */
   readonly needs?: { readonly what: string; readonly otherwise?: string; isIn(subject: Subject): boolean } | undefined;
   /** The same checker for a scenario that bounds the figure which it measures, in microseconds. */
   bounded?(maxUs: number): Checker<Subject>;

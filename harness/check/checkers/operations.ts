@@ -3,27 +3,27 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Operation } from "../history.ts";
 
-/** Every operation says what it is in `f`; the rest is the workload's own, plain JSON. */
+/** An operation. `f` names it, and the other fields are plain JSON that the workload defines. */
 export interface Op {
   readonly f: string;
   readonly [field: string]: unknown;
 }
 
-/** A recorded operation: what the checkers judge, with what reports want to know beside it. */
+/** A recorded operation: what the checkers judge, together with the details that reports need. */
 export interface RecordedOperation extends Operation<Op, unknown> {
-  /** Its id in the plan, or "probe-c1-0". */
+  /** The operation's id in the plan, or "probe-c1-0". */
   readonly id: string;
   readonly client: NodeId;
   readonly invokedAtUs: number;
-  /** Infinity when it never returned; then `infoAtUs` is when the client gave up, if it did. */
+  /** Infinity if the operation never returned. `infoAtUs` is then the time at which the client stopped waiting, if it did. */
   readonly returnedAtUs: number;
   readonly infoAtUs?: number;
   /** The position of that moment among the invocations and returns. */
   readonly infoAt?: number;
-  /** Why a `fail` or an `info`. */
+  /** The reason for the outcome `fail` or `info`. */
   readonly reason?: string;
-  /** The client gave up because no response came in time. */
+  /** The client stopped waiting because no response came in time. */
   readonly timedOut?: true;
-  /** The one of several servers that an app's client was given, and asked. */
+  /** If an app has several servers: the server that the client was given, and to which it sent the operation. */
   readonly sentTo?: NodeId | undefined;
 }

@@ -1,6 +1,9 @@
 /** The statements of the workload `list-append`, for `sqlListAppend` and the built-in SQL clients. */
 
-/** A connected `Client` of pg, or a connection of mysql2/promise. A pool is none, as a transaction needs one connection. */
+/**
+ * A connected `Client` of pg, or a connection of mysql2/promise. A pool is not accepted, because a transaction needs one
+ * connection.
+ */
 export interface SqlConnection {
   query(sql: string, values?: (string | number)[]): Promise<unknown>;
   on(event: "error", listener: () => void): unknown;

@@ -11,9 +11,9 @@ import { type Need, necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
 
 export interface FailureAnalysis {
-  /** What becomes of the violation without each part that is left. Absent if nothing was removed. */
+  /** What happens to the violation if each remaining part is removed. Absent if nothing was removed. */
   readonly necessity?: readonly Need[];
-  /** From when on the violation was unavoidable. Absent if nothing was removed, or nothing led to it. */
+  /** The point from which the violation was unavoidable. Absent if nothing was removed, or nothing led to the violation. */
   readonly noReturn?: NoReturn;
 }
 

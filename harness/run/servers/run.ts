@@ -15,11 +15,11 @@ import type { SearchFigures } from "./metrics/search.ts";
 import type { StepRow } from "./metrics/step-faults.ts";
 
 export interface ServerRun {
-  /** For Linux servers, and for apps with replicas under `tolerated`: its profile, and how far its faults went. */
+  /** For Linux servers, and for apps with replicas under `tolerated`: the run's profile, and how far its faults went. */
   readonly search?: SearchFigures;
-  /** For a stall that was not confirmed, and so is "unknown": the key of the group of failures that it looks like. */
+  /** For a stall that was not confirmed, and so is "unknown": the key of the group of failures that the stall resembles. */
   readonly resembles?: string;
-  /** It looked like a known stall after a short wait, and turned out differently after the full one. */
+  /** Set if the run looked like a known stall after a short wait, but had a different result after the full wait. */
   readonly refutesShortWait?: true;
   /** If the set-up did not work: what the clients have received and the servers have printed. */
   readonly setUpEvidence?: readonly string[];
@@ -35,7 +35,7 @@ export interface ServerRun {
   readonly stepFaults?: readonly StepRow[];
   /** Only for Go programs. */
   readonly delaySites?: DelaySitesData;
-  /** For a run of the standard disruptions that has failed: when each was played. */
+  /** For a run of the standard disruptions that has failed: when each disruption was played. */
   readonly periods?: Findings["periods"];
   /** Only for Linux servers. */
   readonly activity?: ServerActivity;
@@ -55,19 +55,23 @@ export interface ServerRun {
 /** The standard disruption that a violation is due to. */
 export interface FailedDisruption {
   readonly row: Disruption;
-  /** "loss": it has lost a write that the violation names. "outage": the system has not recovered from it. */
+  /**
+   * "loss": the disruption has lost a write that the violation names. "outage": the system has not recovered from the disruption.
+   */
   readonly damage: "loss" | "outage" | "sessions";
-  /** Its period in this run, in µs. */
+  /** The disruption's period in this run, in µs. */
   readonly fromUs: number;
   readonly toUs: number;
-  /** The ids of its faults. */
+  /** The ids of the disruption's faults. */
   readonly faults: readonly string[];
   /** Set if this run was shrunk. The row then has the figures of the run as it was found. */
   readonly isShrunk?: true;
 }
 
 export interface TracedServerRun {
-  /** The servers that are executables or containers, if the run repeats. A replay can stop them for a debugger or a shell. */
+  /**
+   * The servers that are executables or containers, if the run is repeatable. A replay can stop them for a debugger or a shell.
+   */
   readonly inspectableNodes?: readonly string[];
   /** See `Recording`. */
   readonly goroutines?: readonly NodeGoroutines[];
@@ -79,12 +83,12 @@ export interface TracedServerRun {
   readonly passesOnExt4?: number;
   /** For the report of Linux servers: what the passing runs of the campaign logged. */
   readonly usualLogs?: UsualLogs;
-  /** For the report of Linux servers: the hashes of the patterns that its plan logs without faults. */
+  /** For the report of Linux servers: the hashes of the patterns that the run's plan logs without faults. */
   readonly patternsWithoutFaults?: readonly number[];
   /** For the report of a failure that was shrunk: `writes` of the run as it was found. */
   readonly writesAsFound?: WriteCounts;
-  /** Its plan never failed in this way after a warm start. */
+  /** Set if the run's plan never failed in this way after a warm start. */
   readonly needsFirstStart?: true;
-  /** Set if its plan passes when no container gets another address. */
+  /** Set if the run's plan passes when no container gets another address. */
   readonly needsNewAddress?: true;
 }

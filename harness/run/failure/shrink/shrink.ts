@@ -30,14 +30,14 @@ export interface Sizes {
   readonly nodes: number;
   readonly clients: number;
   readonly operations: number;
-  /** Those that were sent before the violation. Absent if there are none. */
+  /** The number of final requests that were sent before the violation. Absent if there are none. */
   readonly finalRequests?: number;
   readonly faults: number;
   readonly events: number;
 }
 
 export interface Shrunk {
-  /** The explicit scenario that is left. */
+  /** The explicit scenario that remains after shrinking. */
   readonly scenario: Scenario;
   readonly run: Run;
   readonly runs: number;
