@@ -13,6 +13,12 @@ it("keeps the inputs of a run, even if a password is part of a path", () => {
   expect(result).toEqual({ inputs, sentence: "logs in with $PASSWORD" });
 });
 
+it("refers to a given secret in the request that a fault names, and hides one that a run has learned", () => {
+  const planWith = (name: string) => ({ operations: [], faults: [{ moment: { what: "send", name } }], healAtUs: 1 });
+  const secrets = maskingOf([{ API_KEY: "fig-tree-leaf" }], { learned: [{ TOKEN: "plum-tree" }] });
+  expect(withoutSecrets(planWith("GET /fig-tree-leaf/a/plum-tree"), secrets)).toEqual(planWith("GET /{{secret:API_KEY}}/a/**"));
+});
+
 it("keeps the words that say what a record is, but no secret in such a field", () => {
   const record = { kind: "send", outcome: "fail", message: { kind: "send", id: secret, n: 4711 }, output: "fail" };
   const masked = withoutSecrets(record, maskingOf([{ A_PASSWORD: "send", B_PASSWORD: "fail", PIN: "4711", API_KEY: secret }]));

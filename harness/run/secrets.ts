@@ -9,6 +9,7 @@ import { type Catalogue, protocolOf } from "../scenario/index.ts";
 import { oldSystemOf } from "../scenario/servers/old.ts";
 import { credentialsInData, type Variables } from "../text/credentials.ts";
 import { DataMask, isPlainObject, mapTexts, mayBeIdentifier } from "../text/masked-values.ts";
+import { hiddenSegment } from "../text/route.ts";
 import { type Mask, Secrets } from "../text/secrets.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 
@@ -101,16 +102,20 @@ export function withoutSecrets<Result>(result: Result, { all, given, hasOwn }: S
     other: new DataMask(all.mask, { opaque: hasOwn ? opaque : undefined }),
   });
   const inTrace = masksFor("dropped");
+  // No file can refer to a secret that only a run has learned.
+  const hidden = (segment: string): string =>
+    segment.includes("{{secret:") || all.mask(segment) === segment ? segment : hiddenSegment;
+  const inPlan = { operation: given.refer, request: (name: string) => given.refer(name).replace(/(?<=\/)[^/]+/g, hidden) };
   const visit = (value: unknown, key: string, masks: typeof inTrace): unknown => {
     if (dataFields.has(key)) return masks.data.value(value);
     if (messageFields.has(key)) return masks.other.value(value);
     if (typeof value === "string") return identifierFields.has(key) && mayBeIdentifier(value) ? value : masks.other.text(value);
     if (Array.isArray(value)) return value.map((item) => visit(item, key, masks));
     if (!isPlainObject(value)) return value;
-    if (key === "scenario") return withPlan(value as unknown as Scenario, given.refer);
+    if (key === "scenario") return withPlan(value as unknown as Scenario, inPlan);
     // Paths and hashes of installed files, which later runs compare with their own.
     if (key === "inputs" && "processor" in value) return value;
-    if ("healAtUs" in value && "operations" in value) return mapPlan(value as unknown as Plan, given.refer);
+    if ("healAtUs" in value && "operations" in value) return mapPlan(value as unknown as Plan, inPlan);
     return Object.fromEntries(
       Object.entries(value).map(([name, field]) => [
         isFieldName(name) ? name : all.mask(name),
@@ -134,20 +139,23 @@ export function withSecrets(scenario: Scenario, catalogue: Catalogue): Scenario 
       "unknown-name",
     );
   };
-  return withPlan(scenario, (text) => secrets.resolve(text, onMissing));
+  const resolve: Mask = (text) => secrets.resolve(text, onMissing);
+  return withPlan(scenario, { operation: resolve, request: resolve });
 }
 
-function withPlan(scenario: Scenario, change: Mask): Scenario {
+/** For the texts of an operation, and for the name of a request at which a fault is aimed. */
+type PlanMasks = Readonly<Record<"operation" | "request", Mask>>;
+
+function withPlan(scenario: Scenario, change: PlanMasks): Scenario {
   const { explicit } = scenario;
   return explicit === undefined ? scenario : { ...scenario, explicit: { ...explicit, plan: mapPlan(explicit.plan, change) } };
 }
 
-function mapPlan(plan: Plan, change: Mask): Plan {
+function mapPlan(plan: Plan, change: PlanMasks): Plan {
   const operations = plan.operations.map((planned) => {
-    const op = mapTexts(planned.op, change);
+    const op = mapTexts(planned.op, change.operation);
     // The name of an operation is the workload's own word, unless it is a method with a path.
     return { ...planned, op: planned.op.f.includes(" ") ? op : { ...op, f: planned.op.f } };
   });
-  // A fault may be aimed at a request, which it names in the same way.
-  return { ...plan, operations, faults: mapTexts(plan.faults, (text) => (text.includes(" ") ? change(text) : text)) };
+  return { ...plan, operations, faults: mapTexts(plan.faults, (text) => (text.includes(" ") ? change.request(text) : text)) };
 }

@@ -2,6 +2,8 @@
 
 import type { Cluster, Fault } from "../faults/fault.ts";
 import { parseTarget, type Target, target } from "../faults/target.ts";
+import { mapTexts } from "../text/masked-values.ts";
+import { withoutPathTokens } from "../text/route.ts";
 import { closest } from "../text/suggest.ts";
 import { formatUs } from "../text/units.ts";
 import type { FaultItem, RangeUs, When } from "../worlds/scenario.ts";
@@ -48,7 +50,7 @@ export function readItem(
     report(path, "fault-item", `expected a fault with its target, found ${describeValue(raw)}${example}`);
     return undefined;
   }
-  const keys = raw as Keys;
+  const keys = mapTexts(raw as Keys, withoutPathTokens);
   const fault = faultWord(keys, path, faults, report, system);
   if (fault === undefined) return undefined;
 

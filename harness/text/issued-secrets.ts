@@ -21,6 +21,9 @@ function credentialsOf(name: string, text: string): string[] {
   return pairs.map((pair) => pair.slice(pair.indexOf("=") + 1));
 }
 
+/** Whether a text has a word that `IssuedSecrets` would hide, if a service had issued it. */
+export const mayBeIssued = (text: string): boolean => text.match(longWord)?.some(looksGenerated) === true;
+
 /** A service may issue a cookie with each response, which would be too many for `Secrets`. */
 export class IssuedSecrets {
   /** The generated words of the values and their encodings, by their beginning. */

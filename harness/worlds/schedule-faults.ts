@@ -6,7 +6,7 @@ import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { StepPass } from "../sim/servers/disk-steps.ts";
 import type { FaultItem } from "../text/fault-words.ts";
-import { routeOf } from "../text/route.ts";
+import { hasRoute } from "../text/route.ts";
 import type { Plan } from "./scenario.ts";
 
 /** The faults of a run. */
@@ -141,11 +141,6 @@ export class FaultSchedule {
 /** Whether the moment names HTTP requests by a route with stars, as in "POST /orders/*". */
 function isRoute({ what, name = "" }: PlannedMoment): boolean {
   return (what === "send" || what === "receive") && /^[A-Z]+ \/.*\*/.test(name);
-}
-
-function hasRoute(request: string, route: string): boolean {
-  const [method = "", path = ""] = request.split(" ");
-  return routeOf(method, path) === route;
 }
 
 function affectedCall({ failsCalls, stallsSyncs }: Traits): "sync" | "write" | undefined {

@@ -1,4 +1,6 @@
-/** Labels traffic for reports: "POST /notes", "200", "message", or the `type` field of a line of JSON. */
+/** Names traffic for faults and reports: "POST /notes", "200", "message", or the `type` field of a line of JSON. */
+
+import { withoutPathTokens } from "../../../text/route.ts";
 
 const requestLine = /^([A-Z]+) ([^ ?]+)[^ ]* HTTP\/1\.[01]\r\n/;
 const ownType = /"type":\s*"([\w.:/-]+)"/;
@@ -15,5 +17,5 @@ export function nameTraffic(bytes: string, connection: { isUpgraded: boolean }):
     return status;
   }
   const [, method, path] = requestLine.exec(head) ?? [];
-  return method === undefined ? "data" : `${method} ${path}`;
+  return method === undefined ? "data" : withoutPathTokens(`${method} ${path}`);
 }

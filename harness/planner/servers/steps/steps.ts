@@ -10,7 +10,8 @@ import { effectKind, momentOf, type Observer } from "../../../sim/index.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
 import { type EffectRoutes, type EffectSource, effectOf } from "../../../sim/servers/stubs.ts";
 import { groupBy } from "../../../text/group-by.ts";
-import { routeOf } from "../../../text/route.ts";
+import { mapTexts } from "../../../text/masked-values.ts";
+import { routeOf, withoutPathTokens } from "../../../text/route.ts";
 import { type CommitMoment, Commits } from "./commits.ts";
 
 /** Times are in µs from the beginning of the plan. */
@@ -68,7 +69,7 @@ export class StepFinder {
   private readonly requests = new Map<string, string>();
 
   constructor(sources: StepSources) {
-    this.sources = sources;
+    this.sources = { ...sources, stubs: mapTexts(sources.stubs, withoutPathTokens) };
   }
 
   readonly observer: Observer = ({ id: node }, _handler, { count, kinds, subjects, details, numbers }, { atUs }) => {

@@ -8,7 +8,7 @@ import { project } from "../../../../hosts/live/testing/project.ts";
 import { expectNoLeaks, forms, secretsFor, watchForLeaks } from "../leaky-project.ts";
 
 const [simulated, live, page, client, liveClient] = [project(), project(), project(), project(), project()];
-const calling = project();
+const [calling, issuing] = [project(), project()];
 const [compose, chart] = [composeProject(), composeProject()];
 const workload = { "unique-ids": { operations: 2, within: "300ms" } };
 
@@ -187,4 +187,34 @@ it("a server that calls a URL with a key", async () => {
   calling.write("s.app.js", appWith('entry: "./server.js" }, partner: { entry: "./partner.js"'));
   calling.write("s.yaml", JSON.stringify({ app: "./s.app.js", workload, runs: 1 }));
   await expectNoLeaks(calling, secrets);
+});
+
+it("a server that issues a token, which a client then sends in a path", async () => {
+  const token = "k3x9q7w2z8v4m5n6b1c0";
+  issuing.write(
+    "server.js",
+    `import { createServer } from "node:http";
+    let count = 0;
+    createServer(({ url }, response) => response.end(url === "/login" ? '{"token":"${token}"}' : String(++count))).listen(3000);`,
+  );
+  issuing.write(
+    "s.app.js",
+    `import { defineApp } from "seedquake/app";
+    export default defineApp({
+      roles: { api: { entry: "./server.js" } },
+      async operate(_, { signal }) {
+        const { token } = await (await fetch("http://api:3000/login", { signal })).json();
+        return (await fetch("http://api:3000/next/" + token, { signal })).text();
+      },
+    });`,
+  );
+  const faults = [{ kill: "api", before: { receive: `GET /next/${token}`, nth: 2 }, for: "100ms" }];
+  issuing.write(
+    "s.yaml",
+    JSON.stringify({ app: "./s.app.js", workload: { "unique-ids": { operations: 9, within: "2s" } }, faults }),
+  );
+  const seedquake = watchForLeaks(issuing, { token });
+  const output = await seedquake("run s.yaml --workers 1 --runs 1 --shrink none", 1);
+  expect(output).toContain("receive: GET /next/*");
+  await seedquake(`replay ${/\S+counterexample\.yaml/.exec(output)[0]} --out replayed`, 1);
 });
