@@ -19,6 +19,9 @@ function onlyDifferenceOf(name: string, other: string): number | undefined {
   return own.length === others.length && positions.length === 1 && at > 0 && at % 2 === 0 ? at : undefined;
 }
 
+/** Whether two names could be one, apart from a generated segment. */
+export const differInOneSegment = (name: string, other: string): boolean => onlyDifferenceOf(name, other) !== undefined;
+
 /** The position of the segment for which the pattern has its "*". Undefined if the name does not match. */
 function wildcardIn(name: string, pattern: string): number | undefined {
   const at = onlyDifferenceOf(name, pattern);
@@ -68,6 +71,9 @@ export function namePatternsOf(base: Snapshot, repeated: Snapshot, known: readon
 const patternFor = (name: string, patterns: readonly NamePattern[]): string | undefined =>
   patterns.find(([one, fixed]) => !fixed.includes(name) && wildcardIn(name, one) !== undefined)?.[0];
 
+/** The name of the table that `withJoinedTables` makes of this one. */
+export const joinedName = (name: string, patterns: readonly NamePattern[]): string => patternFor(name, patterns) ?? name;
+
 /** Whether a name in the snapshot would be taken for a generated one. */
 export const hasJoinedNames = (snapshot: Snapshot, patterns: readonly NamePattern[]): boolean =>
   patterns.length > 0 && namesIn(snapshot).some((name) => patternFor(name, patterns) !== undefined);
@@ -79,14 +85,16 @@ export function withJoinedTables(snapshot: Snapshot, patterns: readonly NamePatt
   for (const name of namesIn(snapshot)) {
     const pattern = patternFor(name, patterns);
     if (pattern === undefined) continue;
-    const { kind, rows } = tables[name]!;
+    const { kind, rows, idempotencyKeys = [] } = tables[name]!;
     const segment = segmentsOf(name)[wildcardIn(name, pattern)!]!;
     const withSegment = (text: string): string => {
       const row = JSON.parse(text) as NamedRow;
       const path = row.path === undefined ? segment : `${row.path}/${segment}`;
       return JSON.stringify({ ...row, ...(kind === "call" ? { path } : { key: [...(row.key ?? []), segment] }) });
     };
-    tables[pattern] = { kind, rows: [...(tables[pattern]?.rows ?? []), ...rows.map(withSegment)] };
+    const keys = [...(tables[pattern]?.idempotencyKeys ?? []), ...idempotencyKeys];
+    const joinedRows = [...(tables[pattern]?.rows ?? []), ...rows.map(withSegment)];
+    tables[pattern] = { kind, rows: joinedRows, ...(keys.length > 0 && { idempotencyKeys: keys }) };
     delete tables[name];
   }
   return { ...snapshot, tables };

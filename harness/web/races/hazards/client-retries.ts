@@ -7,8 +7,23 @@ import type { Preemption, RequestStep, StepFault } from "../../../check/checkers
 import { countOf } from "../../../text/count.ts";
 import { cut, formatData } from "../../../text/data.ts";
 import { type ApiResponse, type Call, idempotencyKeyOf, isSuccess, nameOf } from "../call.ts";
+import {
+  differInOneSegment,
+  joinedName,
+  type NamePattern,
+  namePatternsOf,
+  withJoinedTables,
+} from "../compare/generated-names.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
-import { callOf, type Execution, plannedRequestOf, preemptionsOf, responseTo, sequenceOf } from "../runner/sequence.ts";
+import {
+  callOf,
+  type Execution,
+  plannedRequestOf,
+  preemptionsOf,
+  type RequestSequence,
+  responseTo,
+  sequenceOf,
+} from "../runner/sequence.ts";
 import type { RacePlan } from "../search/candidates.ts";
 import type { Findings } from "../search/findings.ts";
 import { isListed, isNamed, type Settings } from "../settings.ts";
@@ -82,31 +97,63 @@ export function effectCountOf(endpoint: string, rows: readonly string[] = []): n
 
 const hostOf = (endpoint: string): string | undefined => endpoint.split(/[ /]/)[1];
 
-export function* judgeRetry({ settings, can }: AppRunner, plan: RacePlan, execution: Execution): Experiment<Judgement> {
+/** The endpoints whose URLs have a generated id, whatever it looks like. `base` is an execution of `sequence`, which is repeated to find them. */
+export function* generatedEndpoints(sequence: RequestSequence, base: Execution): Experiment<NamePattern[]> {
+  const { state } = yield* execute(sequence, { variation: 1, repeatsSetUp: true });
+  return base.state === undefined || state === undefined ? [] : namePatternsOf(base.state, state, []);
+}
+
+const joined = (execution: Execution, patterns: readonly NamePattern[]): Execution =>
+  execution.state === undefined ? execution : { ...execution, state: withJoinedTables(execution.state, patterns) };
+
+function endpointsIn({ state }: Execution, { ignore }: Settings): string[] {
+  return Object.entries(state?.tables ?? {}).flatMap(([name, { kind }]) =>
+    kind === "call" && !isNamed(ignore, name) ? name : [],
+  );
+}
+
+/** A joined table may have an idempotency key several times. */
+function countIn({ state }: Execution, endpoint: string): number {
+  const { rows, idempotencyKeys: keys = [] } = state?.tables[endpoint] ?? {};
+  return effectCountOf(endpoint, rows) - (keys.length - new Set(keys).size);
+}
+
+function mayHaveRepeated(execution: Execution, endpoints: readonly string[]): boolean {
+  const hasTwin = (endpoint: string): boolean =>
+    endpoints.some((other) => hostOf(other) === hostOf(endpoint) && differInOneSegment(other, endpoint));
+  return endpoints.some((endpoint) => countIn(execution, endpoint) > 1 || hasTwin(endpoint));
+}
+
+export function* judgeRetry({ settings, can }: AppRunner, plan: RacePlan, disturbed: Execution): Experiment<Judgement> {
   const subject = subjectOf(plan);
   const noVerdict = (why: string): string => `a retry of ${nameOf(subject.op.f)}, because ${why}`;
-  if (execution.stop !== undefined) return noVerdict(`the run ended: ${execution.stop.sentence}`);
-  if (callOf(subject).job !== undefined && !isSuccess(responseTo(execution, subject.id))) return noVerdict("it did not run");
-  const tables = execution.state?.tables ?? {};
-  const endpoints = Object.keys(tables).filter((name) => tables[name]!.kind === "call" && !isNamed(settings.ignore, name));
-  const countIn = ({ state }: Execution, endpoint: string): number => effectCountOf(endpoint, state?.tables[endpoint]?.rows);
-  if (!endpoints.some((endpoint) => countIn(execution, endpoint) > 1)) return undefined;
+  if (disturbed.stop !== undefined) return noVerdict(`the run ended: ${disturbed.stop.sentence}`);
+  if (callOf(subject).job !== undefined && !isSuccess(responseTo(disturbed, subject.id))) return noVerdict("it did not run");
+  const called = endpointsIn(disturbed, settings);
+  if (!mayHaveRepeated(disturbed, called)) return undefined;
 
   const { losesResponse: _, ...call } = callOf(subject);
   const sequence = {
     actions: [...plan.slice(0, plan.indexOf(subject)), { ...subject, op: call }].map(plannedRequestOf),
     last: [],
   };
-  const once = yield* execute(sequence);
-  if (!isSuccess(responseTo(once, subject.id))) return noVerdict("it did not succeed without a fault");
+  const undisturbed = yield* execute(sequence);
+  if (!isSuccess(responseTo(undisturbed, subject.id))) return noVerdict("it did not succeed without a fault");
+  if (called.every((endpoint) => countIn(disturbed, endpoint) <= countIn(undisturbed, endpoint))) return undefined;
+  const patterns = yield* generatedEndpoints(sequence, undisturbed);
+  const [execution, once] = [joined(disturbed, patterns), joined(undisturbed, patterns)];
+  const endpoints = endpointsIn(execution, settings);
+  const ownCalls =
+    call.job === undefined ? once.activities.get(subject.id)?.steps.map(({ text }) => joinedName(text, patterns)) : [];
   const unusual = endpoints.filter((endpoint) => countIn(once, endpoint) === 0);
   let doubt: string | undefined;
   for (const endpoint of endpoints.filter((one) => !unusual.includes(one))) {
     const [found, expected] = [countIn(execution, endpoint), countIn(once, endpoint)];
     if (found <= expected) continue;
-    const isOwn = call.job === undefined && once.activities.get(subject.id)?.steps.some(({ text }) => text === endpoint) === true;
     // A heartbeat is sent more often only because the execution took longer.
-    if (!isOwn && can.controlTime && countIn(yield* execute(sequence, { pace: "long-wait" }), endpoint) > expected) continue;
+    const mayBeHeartbeat = ownCalls?.includes(endpoint) !== true && can.controlTime;
+    if (mayBeHeartbeat && countIn(joined(yield* execute(sequence, { pace: "long-wait" }), patterns), endpoint) > expected)
+      continue;
     // Such a call to the same service may undo the first, as voiding a charge does. Only the user knows.
     const compensation = unusual.find((other) => hostOf(other) === hostOf(endpoint));
     if (compensation === undefined) {

@@ -133,6 +133,24 @@ it("fails an app that retries a call by itself, unless the key stays the same or
   await findings(retrying('{ "idempotency-key": id }'), 0);
 });
 
+const letters = 'Array.from({ length: 8 }, () => "abcdefghij"[Math.floor(10 * Math.random())]).join("")';
+
+it.each([
+  ["one UUID", "crypto.randomUUID()", "ref", "{}", 1],
+  ["one id of letters", letters, "ref", "{}", 1],
+  ["a new id of letters in each attempt", letters, "newId()", "{}", 1],
+  ["a new id of letters, and one idempotency key", letters, "newId()", '{ "idempotency-key": id }', 0],
+])("judges a repeated call whose URL has %s", async (_, newId, segment, headers, count) => {
+  const app =
+    shopThatPays(`if (await get("UPDATE orders SET status = 'paid' WHERE id = ? AND status = 'open' RETURNING id", id)) {
+    const newId = () => ${newId}, ref = newId();
+    const charge = () => Promise.race([post("/charges/" + ${segment}, ${headers}), sleep(500)]).catch(() => {});
+    (await charge()) ?? (await charge());
+  }`);
+  const sentence = expect.stringContaining("POST pay.example/charges/* got 2 calls instead of 1");
+  expect(await findings({ ...app, settings: "budget: 10, also: [retries]" }, count)).toEqual(Array(count).fill(sentence));
+});
+
 it("has an entry of a baseline for each call that the app repeats, which accepts no other", async () => {
   const app = shopThatPays(`if (await get("UPDATE orders SET status = 'paid' WHERE id = ? AND status = 'open' RETURNING id", id))
     for (const path of ["/charges", "/refunds"]) {

@@ -1,11 +1,12 @@
 /** A periodic job that runs on every replica must not repeat its outgoing calls, even if the replicas run it one after the other. */
 
 import type { RequestStep } from "../../../check/checkers/instruments.ts";
+import { joinedName } from "../compare/generated-names.ts";
 import { type Experiment, execute } from "../runner/runner.ts";
 import { callOf, type Execution, sequenceOf } from "../runner/sequence.ts";
 import type { RacePlan } from "../search/candidates.ts";
 import { isNamed } from "../settings.ts";
-import { effectCountOf, repeatedEffect } from "./client-retries.ts";
+import { effectCountOf, generatedEndpoints, repeatedEffect } from "./client-retries.ts";
 import { describeSent, type Judge, type Judgement } from "./hazard.ts";
 
 export const isReplicaPlan = (plan: RacePlan): boolean =>
@@ -46,13 +47,15 @@ export const judgeReplicas: Judge = function* ({ settings }, plan, execution): E
   const withRounds = execution.background === undefined ? yield* execute(sequenceOf(plan)) : execution;
   const repeated = second.find((step) => first.some((earlier) => repeats(step, earlier)) && !isRoutine(step, withRounds));
   if (repeated === undefined) return undefined;
+  const endpoint = joinedName(repeated.text, yield* generatedEndpoints(sequenceOf(plan), execution));
+  if (isNamed(settings.ignore, endpoint)) return undefined;
   return repeatedEffect(
     settings,
     {
-      sentence: `${names} ran for the same time, and both made the same call to ${repeated.text}`,
+      sentence: `${names} ran for the same time, and both made the same call to ${endpoint}`,
       causes,
       remedy: "claim each scheduled run in a shared store, or give the call an idempotency key that is the same on every replica",
     },
-    { endpoint: repeated.text, isByApp: true },
+    { endpoint, isByApp: true },
   );
 };
