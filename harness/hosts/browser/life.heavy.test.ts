@@ -156,13 +156,14 @@ describe("errors", () => {
   });
 
   it.each([
-    ["3s", 50, "valid"],
-    ["100ms", 50, "invalid"],
-    ["100ms", 1200, "valid"],
-  ])("of a signal are excused only if a fault may have delayed the request: %s, %i ms", async (duration, ms, verdict) => {
+    ["200ms", "3s", 50, "valid"],
+    ["200ms", "100ms", 50, "invalid"],
+    ["200ms", "100ms", 1200, "invalid"],
+    ["1550ms", "50ms", 1200, "valid"],
+  ])("of a signal are excused only if the wait overlapped a fault: at %s for %s, %i ms", async (at, duration, ms, verdict) => {
     const page = `setTimeout(() => fetch("http://server:3000/", { signal: AbortSignal.timeout(${ms}) }), 1500);`;
     const server = 'import http from "node:http";\nhttp.createServer((_, r) => setTimeout(() => r.end(), 2000)).listen(3000);';
-    const { run } = await runPage({ page, server, faults: [{ pause: "server", at: "200ms", for: duration }] });
+    const { run } = await runPage({ page, server, faults: [{ pause: "server", at, for: duration }] });
     expect(run.verdict).toBe(verdict);
     expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
   });
