@@ -1,9 +1,12 @@
 /** Confirms a recovery, or a failure to recover, with further runs: nothing that seedquake itself has chosen may be its cause. */
 
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { isFinalRequest } from "../../check/final-requests.ts";
 import type { Observation } from "../../observations/observation.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
 import { linuxTimeoutUs } from "../../sim/servers/health.ts";
+import { hungOperation, ignoredKinds } from "../../worlds/hung-operations.ts";
+import { firstEffects } from "../../worlds/outages.ts";
 import { forReason } from "../../worlds/reasons.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { isSampled } from "../../worlds/servers/each-server/sample.ts";
@@ -93,7 +96,29 @@ function hasRecovered({ stop, settled }: PlayedRecording): boolean {
 /** Compares the requests that have gone wrong after the heal with those of control runs. */
 function confirmRequests(runOnce: RunOnce, trial: Trial, given: Given): PlayedRecording {
   const recording = confirmRedirects(runOnce, confirmFailingRequests(runOnce, trial.recording, given), given);
-  return withObservation(recording, confirmFailures(runOnce, trial, given));
+  return [confirmFailures(runOnce, trial, given), ...confirmHangs(runOnce, recording, given)].reduce(withObservation, recording);
+}
+
+/** A kind of operation that always times out may only be slow, so the plan is repeated with clients that wait longer by `settle`. */
+function confirmHangs(runOnce: RunOnce, recording: PlayedRecording, { setup, plan, seed, options }: Given): Observation[] {
+  const { history, hungRequests = [], firstEffectsUs, endUs } = recording;
+  // The requests that a Node.js server holds are judged by their routes, and a scripted run only serves to judge another.
+  if (!hasRecovered(recording) || hungRequests.length > 0 || options.driver?.isScripted === true) return [];
+  const kindOf = ({ input }: RecordedOperation): string => input.f;
+  const hasTimedOut = ({ timedOut }: RecordedOperation): boolean => timedOut === true;
+  if (!history.some(hasTimedOut) || firstEffects(setup, plan, firstEffectsUs).length > 0) return [];
+  const suspects = ignoredKinds(history, kindOf, hasTimedOut);
+  if (suspects.length === 0) return [];
+  const { policy, settleUs } = setup.scenario;
+  const scenario = { ...setup.scenario, policy: { ...policy, timeoutMs: policy.timeoutMs + Math.ceil(settleUs / 1_000) } };
+  const control = { away: [], closesConnections: false, requests: [] };
+  const patient = controlOptions({ endUs: endUs + settleUs }, options);
+  const repeated = runOnce({ ...setup, scenario, control }, { ...plan, faults: [] }, seed, patient).recording.history;
+  return suspects.flatMap((hung) => {
+    const kind = kindOf(hung[0]!);
+    const own = repeated.filter((one) => kindOf(one) === kind);
+    return own.some(hasTimedOut) && own.every(({ outcome }) => outcome === "info") ? hungOperation(kind, hung) : [];
+  });
 }
 
 /** A request may also end with redirects when a session expires, or because of the requests before it. */
@@ -188,6 +213,6 @@ function runControl(runOnce: RunOnce, { recording, recovery }: Trial, { setup, p
   return runOnce({ ...setup, scenario, control }, calm, firstControlSeed - nth, controlOptions(recording, options));
 }
 
-function controlOptions({ endUs }: PlayedRecording, { beat }: WorldOptions): WorldOptions {
+function controlOptions({ endUs }: Pick<PlayedRecording, "endUs">, { beat }: WorldOptions): WorldOptions {
   return { purpose: { kind: "control", atUs: endUs }, ...(beat && { beat }) };
 }
