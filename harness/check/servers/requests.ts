@@ -4,7 +4,7 @@ import type { RecordedOperation } from "../checkers/recording.ts";
 
 /** The result ends with this if a kept connection was closed without a response, and the request was sent again. */
 export const resentMark = " on a second connection";
-/** The result ends with this instead if the server had taken the request before it closed the connection. */
+/** The result ends with this instead if the server had left the request waiting before it closed or reset the connection. */
 export const cutMark = " after the server had dropped it once";
 /** The result of a write ends with this if it is a redirect that a failed write may get too. */
 export const unconfirmedMark = " (only a redirect)";

@@ -107,7 +107,7 @@ export const recoveryCodes = {
   "disturbed-request": {
     class: "gap",
     means:
-      "A request was cut and succeeded when sent again, or failed after a dependency had restarted. The limit `no-failures-in` forbids that.",
+      "A request crossed the end of a kept connection and succeeded when sent again, or it failed after a dependency had restarted. The limit `no-failures-in` forbids the latter.",
     place: "the service",
   },
   "unchecked-sessions": {

@@ -9,6 +9,7 @@
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { isFinalRequest } from "../../check/final-requests.ts";
 import { type Disruption, isRollout, type RequestCounts } from "../../check/servers/disruptions.ts";
+import { wasCut } from "../../check/servers/requests.ts";
 import type { Observation } from "../../observations/observation.ts";
 import { isRolled } from "../../planner/servers/reactive/disruptions/services.ts";
 import type { NodeId } from "../../protocol.ts";
@@ -49,7 +50,7 @@ function strikesOf({ prepared, plan, recording }: Recorded<Prepared>): Strike[] 
   return strikes.sort((a, b) => a.fromUs - b.fromUs);
 }
 
-/** The requests that have failed, or were cut after the server had taken them, between an orderly stop of a healthy service and the next fault. */
+/** The requests that have failed, or were cut while they were waiting, between an orderly stop of a healthy service and the next fault. */
 function findDropped(recorded: Recorded<Prepared>, service: string): RecordedOperation[] {
   const { isRead } = clientFactsOf(recorded.prepared);
   const requests = recorded.recording.history.filter((one) => !isFinalRequest(one) && !isRead(one.input));
@@ -107,11 +108,11 @@ function observeRow(recorded: Recorded<Prepared>, row: Disruption): Observation[
   if (requests.resent === undefined) return requests.failed > 0 ? observeDrops(recorded, service, row) : [];
   const drops = observeDrops(recorded, service, row);
   if (drops.length > 0) return drops;
-  const advice = isLimited
-    ? "no-failures-in allows that, because the connection was reset or closed at once"
-    : `check that it finishes open requests after its stop signal, with ${limit}`;
-  const text = `the rolling restart of ${service} cut requests on a kept connection, which succeeded only when sent again, as a POST would not be`;
-  return disturbed(`${text}; ${advice}`, countOf(requests.resent, "request"));
+  const hasCut = recorded.recording.history.some(wasCut) && !isLimited;
+  const text = hasCut
+    ? `the rolling restart of ${service} may have cut waiting requests, which succeeded only when sent again, as a POST would not be; to forbid that, write ${limit}`
+    : `the rolling restart of ${service} closed kept connections just as requests were sent, which succeeded when sent again; no server can rule that out, but a POST would fail`;
+  return disturbed(text, countOf(requests.resent, "request"));
 }
 
 /** `rows` are those of this run, if it has any. The scenario must test an HTTP service. */

@@ -2,7 +2,7 @@
 
 import type { Target } from "../target.ts";
 import { isUnreachable, withTls } from "../tls.ts";
-import { ClosedError, Connection } from "./connection.ts";
+import { Connection } from "./connection.ts";
 import { type Request, requestOf } from "./request.ts";
 import { describeResponse, type Response, ResponseReader, type Retry } from "./response.ts";
 
@@ -63,7 +63,7 @@ export class Agent {
         return response;
       } catch (error) {
         if (signal.aborted || reader.hasBytes) throw error;
-        retry = { firstTry: error instanceof ClosedError && error.wasTaken ? "cut" : "closed" };
+        retry = { firstTry: kept.hasCutRequest ? "cut" : "closed" };
       }
     }
     kept?.close();

@@ -14,21 +14,9 @@ interface Exchange {
 /** A request and the end of a connection can cross for about this long, in ms and in times of the handshake. A Service adds a hop. */
 const crossing = { ms: 20, handshakes: 4 } as const;
 
-/** The server has closed the connection without a response. */
-export class ClosedError extends Error {
-  /**
-   * Whether the request had arrived before an orderly end. Closing a socket with unread data resets it instead. But a server that first
-   * calls shutdown(2), or ends TLS, looks like one that has read the request.
-   */
-  readonly wasTaken: boolean;
-
-  constructor(wasTaken: boolean) {
-    super("the connection was closed without a response");
-    this.wasTaken = wasTaken;
-  }
-}
-
 export class Connection {
+  /** Whether it has ended while a request was waiting. Unlike an end that crosses a request, the server could have avoided that. */
+  hasCutRequest = false;
   private readonly socket: Socket;
   private exchange: Exchange | undefined;
   private expiresAtMs = 0;
@@ -93,9 +81,10 @@ export class Connection {
     if (this.exchange === undefined) return;
     const { reader, sentMs, finish } = this.exchange;
     const crossingMs = crossing.ms + crossing.handshakes * (this.handshakeMs ?? 0);
+    this.hasCutRequest = performance.now() - sentMs > crossingMs;
     const status = reader.status === 0 ? "" : `HTTP ${reader.status}, but `;
     if (cause === undefined && reader.end()) finish();
     else if (reader.hasBytes) finish(new Error(`${status}the response was cut short`, { cause }));
-    else finish(cause ?? new ClosedError(performance.now() - sentMs > crossingMs));
+    else finish(cause ?? new Error("the connection was closed without a response"));
   }
 }

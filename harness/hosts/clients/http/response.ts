@@ -105,7 +105,7 @@ export function describeResponse({ status, headers, body }: Omit<Response, "setC
 }
 
 export interface Retry {
-  /** It is set if a kept connection has ended without a response, and a new one has got it. "cut": the server had taken the request. */
+  /** It is set if a kept connection has ended without a response, and a new one has got it. "cut": the request had been waiting. */
   readonly firstTry?: "closed" | "cut";
 }
 

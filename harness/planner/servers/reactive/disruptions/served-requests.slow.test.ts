@@ -55,10 +55,9 @@ describe("a rollout", () => {
     expect(status, said).toBe(0);
   });
 
-  it("fails none that the server has left unread", async () => {
-    const { status, said } = await rollOut("sleep 1", "sleep 9");
-    expect(said).toContain("sent again");
-    expect(status, said).toBe(0);
+  it("fails those that the server has left unread until its exit", async () => {
+    const { status, said } = await rollOut("sleep 1", "sleep 9", {});
+    expect([status, said]).toEqual([1, expect.stringContaining("allow: [{ code: dropped-request, at: web }]")]);
   });
 });
 
