@@ -1,7 +1,6 @@
 /** The key `workload` of the scenarios that `init` writes, for the simulation and for live runs. */
 
 import type { Learned } from "../../web/learner/learn.ts";
-import { severities } from "../../web/races/checks/severity.ts";
 import { likelyWebhooksIn } from "../../web/races/hazards/deliveries.ts";
 import { testKindNames } from "../../web/races/test-kinds.ts";
 
@@ -18,7 +17,7 @@ export function webhookAdvice(requests: Requests | undefined, scenario: string):
   return setting && `likely webhooks: to test repeated deliveries, set \`${setting}\` in ${scenario}`;
 }
 
-/** Every kind of test is on, and only wrong data fails. The text has no final line break. */
+/** Every kind of test is on, and wrong data or a 5xx fails. The text has no final line break. */
 export function workloadText({ openapi, skip = [], working = [] }: Requests = {}): string {
   const webhooks = webhookSetting(working);
   const settings = [
@@ -29,8 +28,8 @@ export function workloadText({ openapi, skip = [], working = [] }: Requests = {}
     ...(webhooks === undefined
       ? []
       : ["# If a provider calls these, uncomment the setting to deliver them twice, late and out of order.", `# ${webhooks}`]),
-    "# Findings that leave the data correct are listed, and do not fail. Remove a name to make its findings fail.",
-    `allow: [${severities.filter((severity) => severity !== "wrong-data").join(", ")}]`,
+    "# These findings may be harmless, so they are listed as not tested. Remove a name to make its findings fail.",
+    "allow: [extra-rows, status-differences]",
   ];
   return ["workload:", "  api:", ...settings.map((line) => `    ${line}`)].join("\n");
 }

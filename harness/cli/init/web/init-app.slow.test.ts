@@ -56,7 +56,7 @@ describe("seedquake init --app", () => {
     expect(parse(text("server.yaml")).workload.api).toEqual({
       openapi: "/openapi.json",
       also: testKindNames,
-      allow: ["server-errors", "extra-rows", "status-differences"],
+      allow: ["extra-rows", "status-differences"],
     });
     expect(said).toContain("server: src/server.ts, on port 8080");
     expect(said).toMatch(/these succeeded: .*POST \/items .*POST \/admin .*401/);
