@@ -45,7 +45,6 @@ export function observationsOf(prepared: Prepared, totals: CampaignTotals, endin
     if (observed !== "untested") return { ...one, class: observed };
     // What only some runs have left untested was tested by the others.
     const isUntested = hasGaps && isSearch(prepared, ending) && (one.runs === 0 || one.runs === totals.runs);
-    // The reason of `untestedDemands` has the text.
-    return isUntested ? { ...one, class: "untested", hasDecided: true } : { ...one, class: "gap" };
+    return isUntested ? { ...one, class: "untested", isInReason: true } : { ...one, class: "gap" };
   });
 }

@@ -38,7 +38,8 @@ export interface CampaignEnd extends Ending {
 export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: CampaignEnd): Campaign {
   const { scenario } = prepared;
   const { baseSeed, failures, timing } = end;
-  const judgement = applyRules(prepared, totals, end) ?? passOf(prepared, totals, baseSeed);
+  const observed = observationsOf(prepared, totals, end);
+  const judgement = applyRules(prepared, totals, end, observed) ?? passOf(prepared, totals, baseSeed);
   const { verdict, code, cause, reason, shortfalls } = judgement;
   const exceeded = exceededFaultModel(prepared, totals);
   const isCutShort = end.cutShortOf !== undefined && totals.counts.invalid === 0 && !end.interrupted;
@@ -46,7 +47,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const results = totals.results();
   const ofTraces = differingTraces(failures).map((one) => ({ ...one, class: classOf(one, scenario.allow), times: 0, runs: 0 }));
-  const observations = [...observationsOf(prepared, totals, end), ...ofTraces];
+  const observations = [...observed, ...ofTraces];
   const notes = [
     ...upgradeNotes(scenario, totals),
     ...judgement.notes,

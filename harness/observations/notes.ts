@@ -7,7 +7,11 @@ import { type CountedObservation, foldObservations, type Observation, withExampl
 import { type ObservationClass, preventsPass, results } from "./results.ts";
 
 /** An observation with the row of the table that applies to it. Only that of a campaign has `runs` and `seed`. */
-export type Classified = Observation & Partial<Pick<CountedObservation, "runs" | "seed">> & { readonly class: ObservationClass };
+export interface Classified extends Observation, Partial<Pick<CountedObservation, "runs" | "seed">> {
+  readonly class: ObservationClass;
+  /** Set if a rule of the campaign words it, so that it needs no note. */
+  readonly isInReason?: true;
+}
 
 /** So many observations of each class become notes. summary.json has the others. */
 const maxNotes = 10;
@@ -43,7 +47,8 @@ export function observationNotes(
   allow: readonly Allowance[] | undefined,
   isPass: boolean,
 ): string[] {
-  const isShown = (one: Classified): boolean => one.hasDecided !== true && (!isPass || one.class !== "hint");
+  const isShown = (one: Classified): boolean =>
+    one.hasDecided !== true && one.isInReason !== true && (!isPass || one.class !== "hint");
   const notes = Object.keys(results).flatMap((name) =>
     notesOfClass(observations.filter((one) => one.class === name && isShown(one))),
   );

@@ -1,7 +1,7 @@
 /** Plans the final edits of the workload `edits`: one on each replica, after the replicas have agreed. See workloads/edits/end-phase.ts. */
 
 import type { PlanContext } from "./common/context.ts";
-import { type IdleScale, measureIdleScale } from "./common/idle-scale.ts";
+import { measureIdleScale } from "./common/idle-scale.ts";
 
 /** One seed in eight waits first, so that subscriptions and tokens can expire. It is not the seed of another special run in a short campaign. */
 const waits = { every: 8, firstSeed: 6, lengthsUs: [180_000_000, 330_000_000] };
@@ -13,11 +13,9 @@ export function finalEditsPlanner(context: PlanContext): (seed: number) => numbe
   const { limits, observe, old } = context.scenario;
   // Limits, alerts and rollouts are written for the durations that the scenario states.
   if (limits.length > 0 || (observe ?? old) !== undefined) return () => 0;
-  let scale: IdleScale | undefined;
   return (seed) => {
     if (seed % waits.every !== waits.firstSeed) return 0;
-    scale ??= measureIdleScale(context);
     const wantedUs = waits.lengthsUs[Math.floor(seed / waits.every) % waits.lengthsUs.length]!;
-    return Math.min(wantedUs, scale.affordableUs(maxCost));
+    return Math.min(wantedUs, measureIdleScale(context).affordableUs(maxCost));
   };
 }

@@ -8,8 +8,7 @@
 
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { Census, type EventCounts } from "../planner/common/census.ts";
-import type { PlanContext } from "../planner/common/context.ts";
-import type { IdleScale } from "../planner/common/idle-scale.ts";
+import type { IdleScale, PlanContext } from "../planner/common/context.ts";
 import { finalEditsPlanner } from "../planner/final-edits.ts";
 import { mixFaults, type Planner, planner, type UsualStrategy } from "../planner/index.ts";
 import { variedPlan } from "../planner/variations.ts";

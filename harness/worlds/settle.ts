@@ -23,7 +23,7 @@ import type { RunChoices } from "./scenario.ts";
 import type { Setup } from "./world.ts";
 
 export interface SettleOptions extends FinalRequestOptions, Pick<RunChoices, "ending"> {
-  /** Whether the faults have exceeded what the system tolerates, so that monitors may wait in vain. */
+  /** Whether the faults have exceeded what the system tolerates, so that what monitors wait for may never happen. */
   readonly isExcused: boolean;
   /** The last reads begin this much earlier than usual, and keep their deadline. In µs. */
   readonly skippedQuietUs?: number;

@@ -3,6 +3,7 @@
 import type { Prepared } from "../../run/prepared.ts";
 import { notTested, warning } from "../../text/notes.ts";
 import type { Campaign } from "../campaign.ts";
+import { observationsOf } from "../observations.ts";
 import type { CampaignTotals } from "../totals.ts";
 import { missedGoals, silentChecks, unmeasuredLimits, unprovenAlerts, untestedTable } from "./checks.ts";
 import { excludedCrashes, ineffectiveFault, ineffectiveTolerated, missingProfile, refusedChanges } from "./faults.ts";
@@ -36,9 +37,9 @@ interface Entry {
 
 /** An explicit plan or a regression only has to repeat its runs. */
 function inSearches(rule: Rule): Rule {
-  return (prepared, totals, ending) => {
+  return (prepared, ...rest) => {
     const { explicit, regression } = prepared.scenario;
-    return explicit === undefined && regression !== true ? rule(prepared, totals, ending) : undefined;
+    return explicit === undefined && regression !== true ? rule(prepared, ...rest) : undefined;
   };
 }
 
@@ -100,9 +101,14 @@ export interface Judgement extends Objection, Pick<Campaign, "shortfalls"> {
 }
 
 /** Undefined if no rule has a finding, so that the campaign passes. */
-export function applyRules(prepared: Prepared, totals: CampaignTotals, ending: Ending): Judgement | undefined {
+export function applyRules(
+  prepared: Prepared,
+  totals: CampaignTotals,
+  ending: Ending,
+  observations = observationsOf(prepared, totals, ending),
+): Judgement | undefined {
   const found = entries.flatMap((entry) => {
-    const finding = entry.rule(prepared, totals, ending);
+    const finding = entry.rule(prepared, totals, ending, observations);
     return finding === undefined ? [] : [{ ...entry, finding }];
   });
   const [worst, ...others] = found;

@@ -3,7 +3,7 @@
 import { withExample } from "../../observations/observation.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
-import { type CampaignObservation, observationsOf } from "../observations.ts";
+import type { CampaignObservation } from "../observations.ts";
 import type { Objection, Rule } from "./rule.ts";
 
 const maxTexts = 3;
@@ -17,22 +17,20 @@ function objectionTo(observations: readonly CampaignObservation[], code: Objecti
 }
 
 /** A dry run or a search has no seed that would repeat a failure, so that is not a violation. */
-export const observedOutsideRuns: Rule = (prepared, totals, ending) => {
-  const outside = observationsOf(prepared, totals, ending).filter(
+export const observedOutsideRuns: Rule = (_prepared, _totals, _ending, observations) => {
+  const outside = observations.filter(
     (one) => one.runs === 0 && one.hasDecided !== true && (one.class === "lacking" || one.class === "failure"),
   );
   return objectionTo(outside, "not-judged", "in a run that prepared the search: ");
 };
 
-export const untestedDemands: Rule = (prepared, totals, ending) => {
-  const untested = observationsOf(prepared, totals, ending).filter((one) => one.class === "untested");
+export const untestedDemands: Rule = (_prepared, _totals, _ending, observations) => {
+  const untested = observations.filter((one) => one.class === "untested");
   return objectionTo(untested, "nothing-checked", notTested(""));
 };
 
 /** Such runs are not judged, which decides the verdict. This rule only names all that they lack, so that a baseline notices anything further. */
-export const lackingInRuns: Rule = (prepared, totals, ending) => {
-  const lacking = observationsOf(prepared, totals, ending).filter(
-    (one) => one.runs > 0 && (one.class === "lacking" || one.code === "result-in-doubt"),
-  );
+export const lackingInRuns: Rule = (_prepared, totals, _ending, observations) => {
+  const lacking = observations.filter((one) => one.runs > 0 && (one.class === "lacking" || one.code === "result-in-doubt"));
   return totals.counts.unknown === 0 ? undefined : objectionTo(lacking, "cannot-host");
 };

@@ -2,6 +2,7 @@
 
 import type { Code } from "../../codes.ts";
 import type { Prepared } from "../../run/prepared.ts";
+import type { CampaignObservation } from "../observations.ts";
 import type { CampaignTotals } from "../totals.ts";
 
 /** How a campaign has ended. */
@@ -25,4 +26,9 @@ export interface Objection {
 }
 
 /** Judges one aspect of a campaign, and returns nothing if it has no objection. It cannot assume that other rules have none. */
-export type Rule = (prepared: Prepared, totals: CampaignTotals, ending: Ending) => Objection | undefined;
+export type Rule = (
+  prepared: Prepared,
+  totals: CampaignTotals,
+  ending: Ending,
+  observations: readonly CampaignObservation[],
+) => Objection | undefined;

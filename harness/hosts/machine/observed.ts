@@ -2,22 +2,15 @@
 
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { ObservationCode } from "../../observations/codes/index.ts";
-import { maxObservations, type Observation, type ObservedDetails, observationKey } from "../../observations/observation.ts";
+import type { Observation, ObservedDetails } from "../../observations/observation.ts";
+import { ObservationSet } from "../../observations/observation-set.ts";
 
-type Collected = Map<ObservationCode, Map<string, Observation>>;
-
-/** Those of the current run. Each code has its own limit, so that a flood of one cannot hide another. */
-let collected: Collected | undefined;
+/** Those of the current run. */
+let collected: ObservationSet | undefined;
 
 /** Records an observation in a run of any app. It has no effect on the run itself, and none at all outside a run. */
 export function recordObservation(code: ObservationCode, text: string, details: ObservedDetails = {}): void {
-  if (collected === undefined) return;
-  const ofCode = collected.get(code) ?? new Map<string, Observation>();
-  collected.set(code, ofCode);
-  const observation = { code, text, ...details };
-  const earlier = ofCode.get(observationKey(observation));
-  if (earlier === undefined && ofCode.size >= maxObservations) return;
-  ofCode.set(observationKey(observation), { ...observation, ...earlier, times: (earlier?.times ?? 0) + (details.times ?? 1) });
+  collected?.add({ code, text, ...details });
 }
 
 /** Records an observation whose text and place may have a secret. */
@@ -25,7 +18,7 @@ export function recordMasked({ code, text, place, ...details }: Observation, mas
   recordObservation(code, mask(text), { ...details, ...(place !== undefined && { place: mask(place) }) });
 }
 
-function collecting<Result>(into: Collected | undefined, work: () => Result): Result {
+function collecting<Result>(into: ObservationSet | undefined, work: () => Result): Result {
   const outer = collected;
   collected = into;
   try {
@@ -40,9 +33,9 @@ export const withoutObservations = <Result>(work: () => Result): Result => colle
 
 /** Performs a run, and adds its observations to the recording. */
 export function withObservations(run: () => Recording): Recording {
-  const own: Collected = new Map();
+  const own = new ObservationSet();
   const recording = collecting(own, run);
-  const observations = [...own.values()].flatMap((ofCode) => [...ofCode.values()]);
+  const observations = own.all;
   return observations.length === 0
     ? recording
     : { ...recording, observations: [...(recording.observations ?? []), ...observations] };

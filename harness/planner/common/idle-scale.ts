@@ -17,9 +17,7 @@ const maxWorkUs = 60_000_000;
 /** Its seed is used for nothing else. It idles for twice as long as its operations take, within these limits. */
 const planningRun = { seed: -3_000, minIdleUs: 2_000_000, maxIdleUs: 10_000_000 };
 
-export type { IdleScale };
-
-/** Linux servers have been measured by their dry run. Other systems get a planning run without faults. */
+/** Linux servers have been measured by their dry run. Other systems get a planning run without faults, whose result the context keeps. */
 export function measureIdleScale(context: PlanContext): IdleScale {
   const costs = context.measurements?.()?.costs;
   if (costs === undefined) return context.idleScale?.(() => measureByRun(context)) ?? measureByRun(context);

@@ -11,9 +11,9 @@ import { atBegin } from "../../faults/crash.ts";
 import { isCrash, type PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { Chance } from "../common/chance.ts";
-import type { PlanContext, Transform } from "../common/context.ts";
+import type { IdleScale, PlanContext, Transform } from "../common/context.ts";
 import { groupFaults, itemOf, withFaults, withoutTolerated } from "../common/groups.ts";
-import { type IdleScale, measureIdleScale } from "../common/idle-scale.ts";
+import { measureIdleScale } from "../common/idle-scale.ts";
 import { longOutageEvery } from "./long-outage.ts";
 import { avoidIdleSpares } from "./membership/idle-spares.ts";
 import { varyOptions } from "./options.ts";
@@ -31,12 +31,10 @@ type QuietFault = Omit<PlannedFault, "atUs">;
 
 /** Replaces some plans of `usual`. The other seeds keep theirs. */
 export function withQuietPhases(context: PlanContext, usual: Transform): Transform {
-  let scale: IdleScale | undefined;
   return (generated, usualChance, seed) => {
     if (!isQuietSeed(context, seed) || !allowsQuietPhase(context, generated)) return usual(generated, usualChance, seed);
-    scale ??= measureIdleScale(context);
     const chance = new Chance("quiet phase", seed);
-    const plan = avoidIdleSpares(context, addQuietPhase(context, generated, scale, chance), chance);
+    const plan = avoidIdleSpares(context, addQuietPhase(context, generated, measureIdleScale(context), chance), chance);
     return chance.odds(25) ? plan : varyOptions(context, plan, chance);
   };
 }
@@ -121,7 +119,7 @@ function candidatesOf({ scenario, source, traits }: PlanContext, chance: Chance)
     if (!("every" in when) || own.keepsSchedule === true || own.destroysState === true) return [];
     const generated = source.params(chance.next, id);
     const lengthUs = source.lasting(chance.next, id);
-    // A crash that waits for a write would wait in vain.
+    // A crash that waits for a write would never happen.
     const params = isCrash(own) ? atBegin(generated) : generated;
     // A broken connection has no length.
     const ends = lengthUs !== undefined || (own.isolatesNode === true && source.isMomentary(id));

@@ -144,7 +144,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     unconfirmedStalls: campaign.unconfirmedStalls,
     exceeded,
     notes: allNotes(campaign),
-    remarks: campaign.observations?.map(({ hasDecided: _, ...one }) => ({
+    remarks: campaign.observations?.map(({ hasDecided: _, isInReason: _isInReason, ...one }) => ({
       kind: one.code === "unplanned-exit" ? "exit" : "warning",
       ...one,
     })),

@@ -6,8 +6,8 @@ import type { Prepared } from "../prepared.ts";
 
 /** `prepared` has the scenario of one seed, and its planted bug. */
 export function scenarioView({ scenario, faults, mutation, documents }: Prepared, plan: Plan): ScenarioView {
-  const { weather } = scenario;
-  const isUnreliable = weather.lossPpm > 0 || weather.duplicatePpm > 0;
+  const { lossPpm, duplicatePpm } = scenario.weather;
+  const isUnreliable = lossPpm > 0 || duplicatePpm > 0;
   return {
     settings: scenario.workload.settings,
     allow: scenario.allow,

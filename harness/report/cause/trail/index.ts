@@ -39,7 +39,7 @@ export interface Trail extends Subject, Matches {
   readonly sightings: readonly Sighting[];
   /** Those that are worth showing, the most important first. */
   readonly ranked: readonly Sighting[];
-  /** For a lost value: the reads that looked for it in vain. */
+  /** For a lost value: the reads that did not find it. */
   readonly emptyReads: readonly EmptyRead[];
 }
 

@@ -19,7 +19,7 @@ const maxContainers = 2;
 const maxStuckNodes = 5;
 
 /**
- * Of the node that a violation of the contract or a failed start names, or of the processes that are down while clients wait in vain. If
+ * Of the node that a violation of the contract or a failed start names, or of the processes that are down while clients get no response. If
  * something got stuck in an app, of its other processes too, with the state of their connections. Of a wrong replica and
  * the nodes that a failed invariant names, only the unusual lines.
  */
