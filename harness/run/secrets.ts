@@ -105,7 +105,7 @@ export function withoutSecrets<Result>(result: Result, { all, given, hasOwn }: S
   // No file can refer to a secret that only a run has learned.
   const hidden = (segment: string): string =>
     segment.includes("{{secret:") || all.mask(segment) === segment ? segment : hiddenSegment;
-  const inPlan = { operation: given.refer, request: (name: string) => given.refer(name).replace(/(?<=\/)[^/]+/g, hidden) };
+  const inPlan = { operation: given.refer, request: (name: string) => given.refer(name).replace(/(?<=\/)[^/\s]+/g, hidden) };
   const visit = (value: unknown, key: string, masks: typeof inTrace): unknown => {
     if (dataFields.has(key)) return masks.data.value(value);
     if (messageFields.has(key)) return masks.other.value(value);

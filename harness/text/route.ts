@@ -3,7 +3,7 @@
  *
  * Faults name the requests that they are aimed at, and a counterexample stores those names. A token that the app has issued must not be
  * stored, and no variable could restore it. So a request never has a token in its name: the network, the scenario and the planner all call
- * `GET /confirm/k3x9q7w2z8v4` by the name `GET /confirm/*`. Stories show the request's bytes, which are masked like any other data.
+ * `GET /confirm/k3x9q7w2z8v4` by the name `GET /confirm/*`. Stories take the path from the request's bytes, which are masked.
  */
 
 import { mayBeIssued } from "./issued-secrets.ts";

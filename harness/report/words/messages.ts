@@ -49,6 +49,9 @@ export function messageName({ channel, message, tcp, shown = message, contents }
       if (tcp === undefined) return visible(typeName(shown));
       // The other fields of a segment belong to TCP.
       const name = String(field(message, "type") ?? "message");
+      // Faults name a request without the tokens in its path, but a reader needs its ids. Its bytes are masked.
+      const request = name.includes("*") ? /^[A-Z]+ [^ ?]+/.exec(String(field(message, "bytes")))?.[0] : undefined;
+      if (request !== undefined) return visible(request);
       return visible(name === "message" ? (contents?.[0]?.name ?? name) : name);
     }
     case "request": {

@@ -1,6 +1,7 @@
 /** Moments in the execution of nodes at which a fault can begin, such as "before the second send of commit" or "after a sync". */
 
 import type { MembershipChange } from "../../protocol.ts";
+import { withoutPathTokens } from "../../text/route.ts";
 import type { NodeResponse } from "../contract/client-context.ts";
 import { effectKind, type SkippedEffect } from "../contract/effects.ts";
 import type { FaultId } from "../model/fault-target.ts";
@@ -60,8 +61,10 @@ export function momentOf(
     case effectKind.sync:
     case effectKind.synced:
       return { what: "sync", name: "" };
-    case effectKind.fact:
-      return { what: "fact", name: (subject as StatedFact).name };
+    case effectKind.fact: {
+      const { name, request } = subject as StatedFact;
+      return { what: "fact", name: request === undefined ? name : withoutPathTokens(name) };
+    }
     case effectKind.tellOperator:
       return (subject as NodeResponse).kind === "ok"
         ? { what: "fact", name: acceptanceFacts[(detail as MembershipChange).f] }

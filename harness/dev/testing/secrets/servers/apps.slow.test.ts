@@ -190,7 +190,7 @@ it("a server that calls a URL with a key", async () => {
 });
 
 it("a server that issues a token, which a client then sends in a path", async () => {
-  const token = "k3x9q7w2z8v4m5n6b1c0";
+  const { token } = secretsFor(6, ["token"], true);
   issuing.write(
     "server.js",
     `import { createServer } from "node:http";
@@ -208,13 +208,17 @@ it("a server that issues a token, which a client then sends in a path", async ()
       },
     });`,
   );
-  const faults = [{ kill: "api", before: { receive: `GET /next/${token}`, nth: 2 }, for: "100ms" }];
+  const faults = [
+    { kill: "api", before: { receive: `GET /next/${token}`, nth: 2 }, for: "100ms" },
+    { pause: "api", when: { fact: `GET /next/${token} -> 200`, nth: 3 }, for: "10ms" },
+  ];
   issuing.write(
     "s.yaml",
     JSON.stringify({ app: "./s.app.js", workload: { "unique-ids": { operations: 9, within: "2s" } }, faults }),
   );
   const seedquake = watchForLeaks(issuing, { token });
   const output = await seedquake("run s.yaml --workers 1 --runs 1 --shrink none", 1);
-  expect(output).toContain("receive: GET /next/*");
+  const shown = ['receive: "GET /next/*"', 'fact: "GET /next/* -> 200"', '"id":"pause-1","item"', "GET /next/*** to api"];
+  expect(shown.filter((text) => !output.includes(text))).toEqual([]);
   await seedquake(`replay ${/\S+counterexample\.yaml/.exec(output)[0]} --out replayed`, 1);
 });
