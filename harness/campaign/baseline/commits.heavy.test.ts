@@ -221,9 +221,10 @@ it("examines the seeds that a campaign only counts", async () => {
 
 it("accepts no scenario without a judged run", async () => {
   const campaign = { ...(await examine({}, [], false)), verdict: "unknown", code: "not-judged", valid: 0, unknown: 12 } as const;
-  const entries = [{ scenario: "tiny", verdict: "unknown", code: "not-judged" }] as const;
-  const isKnown = (unknown: number) => compareWithBaseline("known.json", [{ ...campaign, unknown }], entries, false).known.size;
-  expect([isKnown(12), isKnown(11), updateBaseline([], [campaign])]).toEqual([0, 1, []]);
+  const entries = updateBaseline([], [{ ...campaign, unknown: 11 }]);
+  const compare = (unknown: number) => compareWithBaseline("known.json", [{ ...campaign, unknown }], entries, false);
+  expect([compare(12).known.size, compare(11).known.size, updateBaseline([], [campaign])]).toEqual([0, 1, []]);
+  expect(compare(12).remarks).toContainEqual(expect.stringContaining("no run was judged"));
 });
 
 it.each(["first", "none"])("sees that the known seeds now fail before any fault, with --shrink %s", async (shrink) => {

@@ -203,7 +203,7 @@ export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
   };
 }
 
-/** Whether the campaign has any figure that a baseline without figures accepts unseen. */
+/** Whether the campaign has any figure that a baseline without figures could not compare. */
 export function needsFigures(campaign: Campaign): boolean {
   const { limits, rows, unjudged, shortfalls } = knownFiguresOf(campaign) ?? {};
   return Object.keys({ ...limits, ...rows }).length > 0 || (unjudged ?? 0) > 0 || shortfalls !== undefined;

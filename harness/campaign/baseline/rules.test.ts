@@ -17,7 +17,7 @@ const doubt = (sign: NonNullable<Subject["doubt"]>["sign"]): Subject => ({ ...li
 
 const subjects: Record<Exclude<RuleName, "listed">, readonly [BaselineStatus, Subject]> = {
   "rare-consequence": ["known", { ...unlisted, later }],
-  "earlier-version": ["inconclusive", { ...listed, lacksSymptoms: true }],
+  "earlier-version": ["inconclusive", { ...listed, isTooOld: true }],
   "unchanged-code": ["inconclusive", { ...unlisted, isOnlyOtherSeed: true }],
   unlisted: ["new", unlisted],
   "counterexample-passes": ["new", { ...unlisted, replays: [{ ...recurs, result: "gone" }] }],

@@ -34,8 +34,8 @@ export interface Subject extends Partial<Omit<FindingNote, "kind">> {
   readonly isOnlyOtherSeed?: boolean;
   /** Whether runs were counted as a known stall after a short wait, although one like them has turned out differently. */
   readonly isRefutedStall?: true;
-  /** Whether the entries of its scenario are too old to be compared with it: see `lackSymptoms`. */
-  readonly lacksSymptoms?: boolean;
+  /** Whether the entries of its scenario are too old to be compared with it: see `lackSymptoms` and `needsFigures`. */
+  readonly isTooOld?: boolean;
   /** Whether another edition has recorded the rate or the figure with which it is compared. */
   readonly isOfOtherEdition?: boolean;
 }
@@ -88,7 +88,7 @@ const rules = [
     name: "earlier-version",
     status: "inconclusive",
     isForOlderFiles: true,
-    when: "The scenario's entries are from 0.11.0 or earlier, and so have no symptoms. Or they are from another edition of the simulator, and `counterexample-passes`, `more-frequent` or `worse-figures` applies. See [the details](#baselines-of-earlier-versions).",
+    when: "The scenario's entries are from 0.11.0 or earlier, and so have no symptoms or no figures. Or they are from another edition of the simulator, and `counterexample-passes`, `more-frequent` or `worse-figures` applies. See [the details](#baselines-of-earlier-versions).",
     history:
       "Only seedquake was upgraded. Its simulator now gives other runs, in which the known bug is three times as frequent.",
     action: "replay it, and if it is a known bug, record it again with --update-baseline",
@@ -227,8 +227,8 @@ function worseFigure({ figure }: Subject): string | undefined {
 }
 
 function reasonOfEarlierVersion(subject: Subject): string | undefined {
-  const { lacksSymptoms, isOfOtherEdition, isAccepted, replays = [], file } = subject;
-  if (lacksSymptoms === true) return `${file} is from an earlier version, which recorded too little to rule out a second bug`;
+  const { isTooOld, isOfOtherEdition, isAccepted, replays = [], file } = subject;
+  if (isTooOld === true) return `${file} is from an earlier version, which recorded too little to rule out a second bug`;
   const ofCounterexample = replays.some((replay) => replay.isOfOtherEdition) ? counterexamplePasses(subject) : undefined;
   const ofCounts = isOfOtherEdition === true && isAccepted ? (moreFrequent(subject) ?? worseFigure(subject)) : undefined;
   const reason = ofCounterexample ?? ofCounts;

@@ -4,7 +4,7 @@ import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
 import { isOfOtherEdition } from "./editions.ts";
 import { accepts, type CurrentEntry, currentEntries, figuresEntryOf, replayFor } from "./entries.ts";
-import { compareGaps, compareLimits, compareRows, hasFigures } from "./figures.ts";
+import { compareGaps, compareLimits, compareRows, hasFigures, needsFigures } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
 import type { Rates } from "./rates.ts";
 import { isInRange } from "./recorded-seeds.ts";
@@ -14,17 +14,19 @@ import type { Subject } from "./rules.ts";
 export function subjectsOf(campaign: Campaign, all: readonly BaselineEntry[], rates: readonly Rates[], file: string): Subject[] {
   const entries = all.filter(({ scenario }) => scenario === fullName(campaign.scenario));
   const figures = figuresEntryOf(campaign, entries)?.figures;
+  const lacksFigures = figures === undefined && needsFigures(campaign);
   const isOnlyOtherSeed = (seed: number | undefined): boolean =>
     campaign.isUnchanged === true && seed !== undefined && !isInRange(seed, figures!);
   const found = currentEntries(campaign).map((one): Subject => {
     const { check, failure, evidence } = one;
     const accepting = entries.filter((entry) => accepts(entry, one));
     const replays = (accepting.length > 0 ? accepting : entries).flatMap((entry) => replayFor(entry, one) ?? []);
-    const own = { file, check, isAccepted: accepting.length > 0, replays, doubt: evidence?.doubt };
+    const isAccepted = accepting.length > 0;
+    const own = { file, check, isAccepted, isTooOld: isAccepted && lacksFigures, replays, doubt: evidence?.doubt };
     if (failure === undefined) return own;
     const weakness = accepting[0] && weaknessOf(accepting[0], one, campaign, file);
     const age = {
-      lacksSymptoms: campaign.hasOutdatedEntries === true,
+      isTooOld: own.isTooOld || campaign.hasOutdatedEntries === true,
       isOfOtherEdition: entries.some((entry) => entry.check === check && isOfOtherEdition(entry.seeds)),
     };
     return { ...own, ...age, seed: failure.seed, failure, weakness, rates: rates.find((rate) => rate.check === check) };

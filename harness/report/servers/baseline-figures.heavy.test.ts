@@ -121,7 +121,7 @@ it("fails if runs can no longer be judged in a scenario without rows and limits"
   expect([0, 1].map((unknown) => passes(plain, { ...plain, unknown }))).toEqual([true, false]);
   const older = record(plain).filter(isFailureEntry);
   const compared = compareWithBaseline("known.json", [{ ...plain, unknown: 1 }], older, false);
-  expect([compared.known.size, compared.remarks!.join()]).toEqual([1, expect.stringContaining("has no figures")]);
+  expect([compared.known.size, compared.inconclusive?.size]).toEqual([0, 1]);
 });
 
 it("fails if less than half as many runs of an unknown scenario can be judged", () => {
@@ -129,10 +129,10 @@ it("fails if less than half as many runs of an unknown scenario can be judged", 
   expect([6, 7].map((unknown) => passes(of8(4), of8(unknown)))).toEqual([true, false]);
 });
 
-it("accepts any figures by an older baseline, and says so", () => {
+it("is inconclusive under an older baseline without figures", () => {
   const compared = compareWithBaseline("known.json", [worse], record(known).filter(isFailureEntry), false);
-  expect(compared.known.has(worse)).toBe(true);
-  expect(compared.remarks).toContainEqual(expect.stringContaining("known.json has no figures"));
+  expect([compared.known.has(worse), compared.inconclusive?.has(worse)]).toEqual([false, true]);
+  expect(compared.objections?.get(worse)?.[0]?.sentence).toContain("--update-baseline (rule earlier-version)");
 });
 
 it("does not accept another reason for an inconclusive verdict", () => {
