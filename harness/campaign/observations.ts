@@ -1,5 +1,6 @@
 /** Applies the table of observations (observations/results.ts) to a campaign: to those of its runs, and to what only all runs together show. */
 
+import { unracedWrites } from "../check/coverage.ts";
 import { classOf } from "../observations/allow.ts";
 import type { Classified } from "../observations/notes.ts";
 import type { CountedObservation, Observation } from "../observations/observation.ts";
@@ -22,6 +23,8 @@ const finders: readonly ((prepared: Prepared, totals: CampaignTotals, ending: En
   uncheckedResponses,
   unfinishedChanges,
   uncheckedWork,
+  ({ scenario }, { coverage }) =>
+    coverage === undefined || scenario.require.exercisedPpm !== undefined ? [] : unracedWrites(coverage),
   (prepared, totals, ending) => campaignKindOf(prepared).untestedDemands(prepared, totals, ending),
 ];
 

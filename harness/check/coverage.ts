@@ -1,5 +1,6 @@
 /** What the race finder tested, and what it did not. Plain data. */
 
+import type { Observation } from "../observations/observation.ts";
 import { countOf } from "../text/count.ts";
 
 export interface OperationCoverage {
@@ -67,15 +68,33 @@ export interface Coverage {
   readonly cutShort?: true | undefined;
 }
 
-/** The share that a scenario requires unless it says otherwise, in ppm. */
+/** Unless a scenario states another share, a search that has exercised less shows nothing, whatever `allow` accepts. It is in ppm. */
 export const defaultExercisedPpm = 500_000;
 
-/** The write operations that count towards that share, and those of them that were exercised. */
-export function exercisedShare({ operations }: Coverage): { readonly exercised: number; readonly of: number } {
+function countedOperations({ operations }: Coverage): OperationCoverage[] {
   const wanted = operations.filter(({ status }) => status !== "skipped");
   const own = wanted.filter(({ isAuthentication }) => isAuthentication !== true);
-  const counted = own.length > 0 ? own : wanted;
+  return own.length > 0 ? own : wanted;
+}
+
+/** The write operations that count towards that share, and those of them that were exercised. */
+export function exercisedShare(coverage: Coverage): { readonly exercised: number; readonly of: number } {
+  const counted = countedOperations(coverage);
   return { exercised: counted.filter(({ status }) => status === "exercised").length, of: counted.length };
+}
+
+/** One for each of those that was not exercised. Below the default share there are none, since that result has a reason of its own. */
+export function unracedWrites(coverage: Coverage): Observation[] {
+  const { exercised, of } = exercisedShare(coverage);
+  if (exercised * 1e6 < defaultExercisedPpm * of) return [];
+  return countedOperations(coverage)
+    .filter(({ status }) => status === "not-reached")
+    .map(({ name, reason }) => ({
+      code: "write-not-raced",
+      text: `${name} was not raced`,
+      place: name,
+      ...(reason !== undefined && { example: reason }),
+    }));
 }
 
 /** "12 of 15 write operations, 41 of 41 conflicting pairs, 380 interleavings". */

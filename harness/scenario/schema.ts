@@ -297,7 +297,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
         answered: doc(share, "The minimum share of operations that must get a response, over all runs.", "80%").optional(),
         exercised: doc(
           share,
-          "With the workload api: the minimum share of write operations that must be exercised (default: 50%).",
+          "With the workload api: the minimum share of write operations that must be exercised (default: all that `skip` and `allow` do not name, and at least 50%).",
           "80%",
         ).optional(),
       }),

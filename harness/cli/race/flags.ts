@@ -23,7 +23,13 @@ export interface Invocation {
 }
 
 /** The observations of `race` that prevent a pass. */
-export const allowableCodes = ["server-errors", "left-by-refusal", "unconfirmed-race", "saved-race-not-raced"] as const;
+export const allowableCodes = [
+  "server-errors",
+  "left-by-refusal",
+  "unconfirmed-race",
+  "write-not-raced",
+  "saved-race-not-raced",
+] as const;
 export type AllowableCode = (typeof allowableCodes)[number];
 
 export const allowancesOf = ({ allow = [] }: Invocation): Allowance[] => allow.map((code) => ({ code }));

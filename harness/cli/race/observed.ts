@@ -1,5 +1,6 @@
 /** Applies the table of observations (observations/results.ts) to the result of `race`, whose flags take the place of a scenario's `allow`. */
 
+import { unracedWrites } from "../../check/coverage.ts";
 import { classOf } from "../../observations/allow.ts";
 import type { Classified } from "../../observations/notes.ts";
 import { type Observation, withExample } from "../../observations/observation.ts";
@@ -9,6 +10,7 @@ import { listed, notTested } from "../../text/notes.ts";
 import { nameOf } from "../../web/races/call.ts";
 import { isJudged, routesOf } from "../../web/test-suites/findings.ts";
 import type { SavedRace, SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
+import { resetReason } from "../../web/test-suites/search/resets.ts";
 import { isSameTest } from "../../web/test-suites/unsealed-run.ts";
 import { allowancesOf, type Invocation } from "./flags.ts";
 
@@ -40,6 +42,16 @@ export function withMissedRaces(
   return { ...result, notes: [...notes, ...result.notes], observations };
 }
 
+/** Adds each write route that a whole search has not raced. A route that only empties the database between tests needs no race. */
+export function withUnracedRoutes(result: SuiteResult): SuiteResult {
+  if (result.problem !== undefined || result.isInterrupted) return result;
+  const saved = result.observations.filter(({ code }) => code === "saved-race-not-raced").map(({ place }) => place);
+  const unraced = unracedWrites(result.coverage).filter(
+    ({ place, example }) => example !== resetReason && !saved.includes(place),
+  );
+  return { ...result, observations: [...result.observations, ...unraced] };
+}
+
 /** An observation is no finding that could be replayed, so one that prevents a pass makes the result inconclusive. */
 export function withObservedProblem(invocation: Invocation, result: SuiteResult): SuiteResult {
   const obstacles = classify(invocation, result.observations).filter((one) => preventsPass(one.class));
@@ -57,7 +69,9 @@ export function acceptingFlags(invocation: Invocation, result: SuiteResult, fail
   const codes = failing.flatMap(({ code, severity }) => code ?? (severity === "server-errors" && !isRequested ? severity : []));
   const flags = classify(invocation, result.observations)
     .filter((one) => preventsPass(one.class))
-    .map(({ code, place }) => (code === "saved-race-not-raced" ? `--skip ${shellQuote(nameOf(place!))}` : `--allow ${code}`));
+    .map(({ code, place }) =>
+      code === "saved-race-not-raced" || code === "write-not-raced" ? `--skip ${shellQuote(nameOf(place!))}` : `--allow ${code}`,
+    );
   const all = new Set([...codes.map((code) => `--allow ${code}`), ...flags]);
   return all.size === 0 ? [] : [listed("to accept", `add to the command: ${[...all].join(" ")}`)];
 }

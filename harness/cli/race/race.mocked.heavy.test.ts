@@ -82,13 +82,17 @@ const coverageOf = (...raced: string[]): SuiteResult["coverage"] => ({
   faultPoints: 0,
   findings: 0,
 });
+const allRaced = (...raced: string[]): SuiteResult["coverage"] => ({
+  ...coverageOf(),
+  operations: raced.map((name) => ({ name, status: "exercised" })),
+});
 const tests = { count: 5, disturbed: [], failing: [], failsByItself: false };
 const clean = {
   findings: [],
   dataTables: [],
   testsWithRequests: [[test]],
   cutShort: [],
-  coverage: coverageOf(pay, refund),
+  coverage: allRaced(pay, refund),
   uncalled: [],
   tests,
   notes: [],
@@ -207,8 +211,13 @@ describe("race", () => {
 
   it("passes with undecided findings, says what was not raced, and fails on request", async () => {
     const findings = [findingOf(pay, { severity: "extra-rows", tables: ["audit"] })];
-    const result = { findings, uncalled: ["DELETE /users/{id}"], tests: { ...tests, disturbed: [test] } };
-    const { status, out } = await race(result);
+    const coverage = coverageOf(pay, refund);
+    const result = { findings, coverage, uncalled: ["DELETE /users/{id}"], tests: { ...tests, disturbed: [test] } };
+    expect(await race(result)).toMatchObject({
+      status: 3,
+      out: expect.stringMatching(/add to the command: --skip .POST \/uploads./),
+    });
+    const { status, out } = await race(result, "--allow", "write-not-raced");
     expect(status).toBe(0);
     expect(out).toContain("5 tests wrote through 3 routes; 2 were raced");
     for (const text of ["add --ignore audit", "POST /uploads: it depends on a file", "DELETE /users/{id}", test.name])
@@ -228,10 +237,10 @@ describe("race", () => {
 
   it("is inconclusive if the test of a saved race has run, and its route could not be raced", async () => {
     await race({ findings: [findingOf("POST /uploads")] }, "--save");
-    const { status, out } = await race({});
+    const { status, out } = await race({ coverage: coverageOf(pay, refund) });
     expect([status, out]).toEqual([3, expect.stringMatching(/add to the command: --skip .POST \/uploads./)]);
     expect((await race({ testsWithRequests: [[]] })).status).toBe(0);
-    expect((await race({ coverage: coverageOf(pay, "POST /uploads") })).status).toBe(0);
+    expect((await race({ coverage: allRaced(pay, "POST /uploads") })).status).toBe(0);
   });
 
   it("names the statuses and the test of a race in which only they differ, and announces a long finding whole", async () => {
@@ -383,7 +392,7 @@ it("knows a finding of the baseline by its check, route and effect", async () =>
   expect((await race({ findings: [findingOf(pay), findingOf(refund)] }, ...baseline)).status).toBe(1);
   expect((await race({ ...known, problem: inconclusive }, ...baseline)).status).toBe(3);
   await race({ problem: inconclusive }, ...baseline, "--update-baseline");
-  await race({ coverage: coverageOf(refund) }, ...baseline, "--update-baseline");
+  await race({ coverage: allRaced(refund) }, ...baseline, "--update-baseline");
   await race({ testsWithRequests: [[{ ...test, name: "another" }]] }, ...baseline, "--update-baseline");
   expect((await race({ testsWithRequests: [] }, ...baseline)).out).not.toContain("no longer found");
   expect((await race({ findings: [findingOf(pay, { severity: "extra-rows" })] }, ...baseline)).out).not.toContain(
@@ -489,6 +498,11 @@ describe("merge", () => {
     const { status, out } = await merge();
     expect([status, out]).toEqual([1, expect.stringContaining("10 tests wrote through 3 routes; 2 were raced, in 80 attempts")]);
     expect(JSON.parse(read("reports/summary.json")).campaigns[0].failures).toHaveLength(1);
+    expect(await merge("--baseline", "known.json")).toMatchObject({
+      status: 3,
+      out: expect.stringContaining("/uploads was not raced"),
+    });
+    await shard(2, { coverage: allRaced(refund, "POST /uploads") });
     expect((await merge("--baseline", "known.json")).status).toBe(0);
     await shard(2, { problem: inconclusive });
     expect(await merge("--baseline", "known.json")).toMatchObject({ status: 3, out: expect.stringContaining("shard 2: --time") });
@@ -563,13 +577,13 @@ describe("a race file", () => {
   it("is recognized by a route with a secret, which is in no file's name", async () => {
     writeFileSync(".env", "HOOK_SECRET=open-sesame-door");
     const route = "POST /hooks/open-sesame-door";
-    const result = { findings: [findingOf(route)], coverage: coverageOf(route) };
+    const result = { findings: [findingOf(route)], coverage: allRaced(route) };
     await race(result, "--save");
     expect(readdirSync(".", { recursive: true }).join()).not.toContain("sesame");
     const file = join("scenarios/regressions", readdirSync("scenarios/regressions")[0]);
     expect(read(file)).toContain("POST /hooks/{{secret:HOOK_SECRET}}");
     expect((await race(result)).out).not.toContain("was not raced");
-    expect((await type({ coverage: coverageOf(route) }, "replay", file)).out).toContain("1 was raced");
+    expect((await type({ coverage: allRaced(route) }, "replay", file)).out).toContain("1 was raced");
     await race(result, "--shard", "1/1", "--out", "shard");
     rmSync(".env");
     const merged = await type({}, "merge", "shard");

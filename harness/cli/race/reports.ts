@@ -16,7 +16,7 @@ import { RaceBaseline } from "./baseline.ts";
 import { campaignName, campaignOf, fileNameOf, reportedFindings } from "./campaign.ts";
 import { consoleText } from "./console.ts";
 import type { Invocation } from "./flags.ts";
-import { withObservedProblem } from "./observed.ts";
+import { withObservedProblem, withUnracedRoutes } from "./observed.ts";
 import { exitStatusOf, raceSetting } from "./outcome.ts";
 import { saveRace } from "./race-file.ts";
 import { failingFindings, summaryOf } from "./summary.ts";
@@ -53,12 +53,12 @@ export class RaceReports {
 
   /** Returns the exit status. `log`: where the output of the tests is. */
   write(invocation: Invocation, searched: SuiteResult, wallMs: number, log: string): number {
-    const result = withObservedProblem(invocation, searched);
     const { flags, gate, note } = this;
+    const isPartial = flags.shard !== undefined || (flags.bail === true && failingFindings(invocation, searched).length > 0);
+    const result = withObservedProblem(invocation, isPartial ? searched : withUnracedRoutes(searched));
     const { terminal, beside, files } = this.destinations;
     const campaign = campaignOf(invocation, result, wallMs);
     const found = failingFindings(invocation, result);
-    const isPartial = flags.shard !== undefined || (flags.bail === true && found.length > 0);
     const compare = (): RaceBaseline => new RaceBaseline(this.baselineEntries, result, found, isPartial);
     const isComplete = !result.isInterrupted && result.problem === undefined;
     const isUpdated = flags.updateBaseline === true && isComplete;

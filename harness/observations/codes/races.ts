@@ -41,6 +41,12 @@ export const raceCodes = {
     means: "A flow, a write of a flow, a webhook or an OpenAPI document that the scenario names could not be used.",
     place: "the flow, the route or the document",
   },
+  "write-not-raced": {
+    class: "untested",
+    means:
+      "A write route could not be raced, and is not under `skip`. A scenario that states `require.exercised` demands only that share.",
+    place: "the route",
+  },
   "saved-race-not-raced": {
     class: "untested",
     means: "The tests of a saved race have run, but its route could not be raced.",

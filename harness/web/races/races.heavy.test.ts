@@ -45,5 +45,11 @@ it("is inconclusive when most writes never succeed, unless the scenario requires
     reason: expect.stringContaining("only 1 of 3"),
   });
   expect((await run({ ...app, scenario: "require: { exercised: 30% }" })).verdict).toBe("as expected");
-  expect((await run({ ...app, settings: 'skip: ["POST /vaults"]' })).verdict).toBe("as expected");
+  const half = { ...app, settings: 'skip: ["POST /vaults"]' };
+  expect(await run(half, 2)).toMatchObject({
+    verdict: "inconclusive",
+    reason: expect.stringContaining("POST /secrets was not raced"),
+  });
+  for (const scenario of ["require: { exercised: 50% }", "allow: [{ code: write-not-raced, at: POST /secrets }]"])
+    expect((await run({ ...half, scenario }, 2)).verdict).toBe("as expected");
 });
