@@ -6,6 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
+import { installSet, packageSets } from "./dev/testing/packages.ts";
+import { writeFiles } from "./hosts/nodejs/testing/project.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -83,5 +85,27 @@ cases:
     const args = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--root", own];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: own, env, encoding: "utf8" });
     expect([status, stdout], stderr).toEqual([0, expect.stringMatching(/Tests +1 passed/)]);
+  });
+
+  it("run under the environment jsdom, which keeps its own classes for other tests", () => {
+    const own = join(folder, "jsdom");
+    installSet(packageSets.jsdom, own);
+    symlinkSync(root, join(own, "node_modules/seedquake"));
+    writeFiles(own, {
+      "page.ts": `import { runNode } from "seedquake/node"; // ${own}, so that no translation is cached
+        runNode((ctx) => ({ onRequest: (request) => ctx.reply(request, request.op.value as unknown) }));`,
+      "echo.app.js":
+        'import { defineApp } from "seedquake/app"; export default defineApp({ roles: { tab: { page: "./page.ts" } } });',
+      "echo.yaml": "{ app: ./echo.app.js, workload: { echo: { operations: 3, within: 1s } }, runs: 1 }",
+      "tests/all.test.js": `import { expect, test } from "vitest";
+        import { scenarios } from "seedquake/vitest";
+        const before = Uint8Array;
+        await scenarios(new URL("../echo.yaml", import.meta.url));
+        test("classes", () => expect(Uint8Array).toBe(before));`,
+    });
+    const env = { ...process.env, NO_COLOR: "1", VITEST: undefined };
+    const args = ["node_modules/vitest/vitest.mjs", "run", "--environment", "jsdom"];
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: own, env, encoding: "utf8" });
+    expect([status, stdout], stderr).toEqual([0, expect.stringMatching(/Tests +2 passed/)]);
   });
 });

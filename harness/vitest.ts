@@ -4,7 +4,6 @@
 
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Executor } from "./campaign/executors/executor.ts";
 import { openExecutor } from "./campaign/executors/open.ts";
@@ -21,6 +20,7 @@ import { BaselineGate } from "./cli/run/baseline.ts";
 import { setting } from "./cli/setting.ts";
 import { catalogueFor, findScenarioFiles, inOrder, LoadError, readAny } from "./project/load.ts";
 import { checkRealProcesses } from "./project/start-check.ts";
+import { pathOfTestUrl, withClassesOfNode } from "./project/test-environment.ts";
 import { failureLines, noPaint, reportedFailures } from "./report/index.ts";
 import { argument } from "./report/words/names.ts";
 import { baselineLines, gateReason, gateVerdict } from "./report/words/sentences.ts";
@@ -59,8 +59,11 @@ export interface ScenarioTests extends IsolationOption {
  * A test fails with the story of the violation and the command that reproduces it. The report is attached to the test.
  * @throws ScenarioError, LoadError, BaselineError, NoSandboxError or UserModuleError, with a sentence about the file
  */
-export async function scenarios(paths: string | URL | readonly (string | URL)[], options: ScenarioTests = {}): Promise<void> {
-  const list = (Array.isArray(paths) ? paths : [paths]) as readonly (string | URL)[];
+export function scenarios(paths: string | URL | readonly (string | URL)[], options: ScenarioTests = {}): Promise<void> {
+  return withClassesOfNode(() => register([paths].flat(), options));
+}
+
+async function register(list: readonly (string | URL)[], options: ScenarioTests): Promise<void> {
   const asked = list.map(pathOf);
   const gate = gateOf(options);
   const files = findScenarioFiles(asked);
@@ -76,13 +79,15 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
       for (const scenario of all) {
         const isLeftOut = scenario.live === true && !isNamed(file);
         test.skipIf(isLeftOut)(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate, signal }) => {
-          executor ??= openExecutor({ workers: options.workers ?? 1, registry, own: catalogue.own });
+          executor ??= await withClassesOfNode(async () =>
+            openExecutor({ workers: options.workers ?? 1, registry, own: catalogue.own }),
+          );
           const own = executor;
           // A test that has timed out interrupts its executor, so the next test needs a new executor.
           signal.addEventListener("abort", () => {
             if (executor === own) executor = undefined;
           });
-          const result = await judge(own, scenario, catalogue, { ...options, gate }, signal).finally(
+          const result = await withClassesOfNode(() => judge(own, scenario, catalogue, { ...options, gate }, signal)).finally(
             () => signal.aborted && own.close(),
           );
           if (signal.aborted) return;
@@ -96,7 +101,10 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
 }
 
 function pathOf(path: string | URL): string {
-  return typeof path === "string" ? path : relative(process.cwd(), fileURLToPath(path)) || ".";
+  if (typeof path === "string") return path;
+  // vitest has no public way to read the root of a test's project.
+  const worker = Reflect.get(globalThis, "__vitest_worker__") as { readonly config?: { readonly root?: string } } | undefined;
+  return relative(process.cwd(), pathOfTestUrl(path, worker?.config?.root ?? process.cwd())) || ".";
 }
 
 function gateOf({ baseline }: ScenarioTests): BaselineGate {

@@ -1,4 +1,7 @@
-import { describe, expect, it } from "vitest";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { ciPrefix } from "./ci.ts";
 import { destinations } from "./destinations.ts";
 
@@ -48,4 +51,11 @@ it("names files from the root of the repository that a CI server states", () => 
   expect(ciPrefix({ GITHUB_WORKSPACE: "/repo" }, "/repo")).toBe("");
   expect(ciPrefix({ GITHUB_WORKSPACE: "/repo" }, "/repo/tools/sim")).toBe("tools/sim/");
   expect(ciPrefix({ CI_PROJECT_DIR: "/repo" }, "/elsewhere")).toBe("");
+});
+
+it("names files from the root of the checkout elsewhere", () => {
+  const root = mkdtempSync(join(tmpdir(), "seedquake-checkout-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  mkdirSync(join(root, ".git"));
+  expect(ciPrefix({}, join(root, "tools", "sim"))).toBe("tools/sim/");
 });

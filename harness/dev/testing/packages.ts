@@ -58,6 +58,7 @@ export const packageSets = {
   faultyTabs: fromNpm("dev/testing/fixtures/packages/tabs/faulty", ...requiredOnly),
   fixedTabs: fromNpm("dev/testing/fixtures/packages/tabs/fixed", ...requiredOnly),
   frameworks: fromNpm("dev/testing/fixtures/frameworks"),
+  jsdom: fromNpm("dev/testing/fixtures/packages/jsdom"),
   latestTabs: fromNpm("dev/testing/fixtures/packages/tabs/latest", ...requiredOnly),
   learning: fromNpm("web/learner/testing", ...requiredOnly),
   libraries: fromNpm("dev/testing/fixtures/packages/libraries", ...requiredOnly),
