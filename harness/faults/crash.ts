@@ -140,7 +140,7 @@ export type CrashKind<W extends string> = Pick<NodeFaultKind<W, Options, How>, "
 
 /** A fault that stops processes and starts them again, with all options of `crash`; strategies place it as they place a crash. */
 export function crashFault<const W extends string>({ only, cutsPower, ...kind }: CrashKind<W>): Fault {
-  return nodeFault<W, Options, How>({
+  const fault = nodeFault<W, Options, How>({
     ...kind,
     forFrom: "effect",
     traits: { stopsNode: "once" },
@@ -201,8 +201,17 @@ export function crashFault<const W extends string>({ only, cutsPower, ...kind }:
         for (const undo of undos) undo();
       };
     },
-  }) as Fault;
+  });
+  const begin: typeof fault.begin = (world, id, params, forUs) => {
+    // A selector means a single tab, even if that is the only one of its browser.
+    if ("nodes" in params) world.browsers?.strike(params.nodes, { id, unsynced: unsyncedOf(params) });
+    return fault.begin(world, id, params, forUs);
+  };
+  return { ...fault, begin } as Fault;
 }
+
+const unsyncedOf = ({ losesUnsynced, keepsUnsynced }: How): Options["unsynced"] =>
+  losesUnsynced ? "lost" : keepsUnsynced && "kept";
 
 export const crash = crashFault({
   word: "crash",

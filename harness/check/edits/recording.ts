@@ -1,7 +1,7 @@
 /** What a run of the workload `edits` records beside its history. Plain data. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { LifeEvent } from "../../sim/model/lives.ts";
+import type { DiscardedWrite, LifeEvent } from "../../sim/model/lives.ts";
 
 /** When an edit must survive the end of its process. */
 export type SavedRule = { readonly kind: "on-reply" | "at-close" } | { readonly kind: "after"; readonly us: number };
@@ -31,6 +31,7 @@ export interface EditsRecording {
   /** Whether it has other servers than those. */
   readonly hasOtherServers?: boolean;
   readonly lives: readonly LifeEvent[];
+  readonly discarded?: readonly DiscardedWrite[];
   /** By replica: the group that shares its storage, if it has one. */
   readonly profiles: Readonly<Record<NodeId, string>>;
   /** The servers whose storage a fault has wiped, set back or damaged. */

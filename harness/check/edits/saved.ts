@@ -18,7 +18,7 @@ import type { EditsRecording, SavedRule } from "./recording.ts";
 /** A local response reaches its client after this time. */
 const responseUs = 1;
 
-type Circumstances = Pick<EditsRecording, "saved" | "lives" | "profiles" | "destroyed">;
+type Circumstances = Pick<EditsRecording, "saved" | "lives" | "discarded" | "profiles" | "destroyed">;
 type Edit = Pick<RecordedOperation, "input" | "outcome" | "output" | "invokedAtUs" | "returnedAtUs">;
 
 export const replicaOf = ({ input }: Pick<RecordedOperation, "input">): NodeId => input["replica"] as NodeId;
@@ -37,16 +37,21 @@ function sharesStorage({ profiles }: Circumstances, one: NodeId, other: NodeId):
 /**
  * When the edit came to count as saved, in µs. It is Infinity if it never did, and may lie after the end of the run. `compared`: the replicas
  * that run at the end. Storage that none of them has, or that a fault has destroyed, may hold the only copy of an edit.
+ * So may any write that was under way between the request and that time, if the browser has discarded it.
  */
 export function savedAtUs(edit: Edit, circumstances: Circumstances, compared: readonly NodeId[]): number {
-  const { saved, destroyed } = circumstances;
+  const { saved, destroyed, lives, discarded = [] } = circumstances;
   const replica = replicaOf(edit);
   const isShared = (other: NodeId): boolean => sharesStorage(circumstances, replica, other);
   if (!wasMade(edit) || !compared.some(isShared) || destroyed.some(isShared)) return Number.POSITIVE_INFINITY;
   const repliedUs = edit.returnedAtUs - responseUs;
-  if (saved.kind === "on-reply") return repliedUs;
   const life = { replica, isShared, invokedAtUs: edit.invokedAtUs, repliedUs };
-  return saved.kind === "after" ? ranForUs(saved.us, life, circumstances.lives) : leftAtUs(life, circumstances.lives);
+  const atUs =
+    saved.kind === "after" ? ranForUs(saved.us, life, lives) : saved.kind === "at-close" ? leftAtUs(life, lives) : repliedUs;
+  const isDiscarded = discarded.some(
+    (write) => isShared(write.node) && write.atUs >= edit.invokedAtUs && write.beganAtUs <= atUs,
+  );
+  return isDiscarded ? Number.POSITIVE_INFINITY : atUs;
 }
 
 /** The process that has responded to an edit. */

@@ -75,6 +75,7 @@ export class FakeWorld implements FaultTarget {
     setHidden: (id, node, isHidden) => this.note(isHidden ? "hide" : "show", id, node),
     setOffline: (id, node, isOffline) => this.note(isOffline ? "go offline" : "go online", id, node),
     close: (node) => void this.calls.push(`close ${node}`),
+    strike: () => {},
   };
   readonly stubs: FaultTarget["stubs"] = {
     set: (id, node, rule) => this.note(rule === undefined ? "respond well" : "respond badly", id, node),

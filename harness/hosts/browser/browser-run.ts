@@ -3,9 +3,11 @@
 import type { NodeId } from "../../protocol.ts";
 import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { Cluster } from "../../sim/index.ts";
-import type { Browsers } from "../../sim/model/pages.ts";
+import type { BrowserStrike, Browsers } from "../../sim/model/pages.ts";
+import { type BrowserCrash, writeBackUs } from "./disk.ts";
 import { watchMissingGlobals } from "./missing-apis.ts";
-import { Profile, type TabSlot } from "./profile.ts";
+import { type Neighbour, Profile, type TabSlot } from "./profile.ts";
+import type { TabEnding } from "./tab.ts";
 
 /** How long a person takes to turn away from a tab, in µs. A page may need an animation frame to save an edit. */
 const turnAwayUs = 100_000;
@@ -13,6 +15,8 @@ const turnAwayUs = 100_000;
 const wakeTimer = "task";
 /** Long enough for any page to leave, in µs. */
 const closingUs = 100_000;
+/** A power cut loses the commits up to one of these ages, in µs. */
+const lostAgesUs = [0, 100_000, 1_000_000, 5_000_000, writeBackUs];
 
 export class BrowserRun implements Browsers {
   readonly cluster: Cluster;
@@ -24,7 +28,7 @@ export class BrowserRun implements Browsers {
     this.cluster = cluster;
     this.seed = seed;
     for (const [name, nodes] of Object.entries(profiles)) {
-      const profile = new Profile(name, nodes, finish(mix(hashText(name), seed)));
+      const profile = new Profile(name, nodes, finish(mix(hashText(name), seed)), () => cluster.nowUs);
       for (const slot of profile.slots) this.tabs.set(slot.id, { profile, slot });
     }
     cluster.browsers = this;
@@ -84,6 +88,37 @@ export class BrowserRun implements Browsers {
 
   close(node: NodeId): void {
     this.placeOf(node).slot.departure = { how: "close" };
+  }
+
+  strike(nodes: readonly NodeId[], how: BrowserStrike): void {
+    for (const node of nodes) {
+      const load = this.tabs.get(node)?.slot.load;
+      if (load !== undefined && this.tabsBeside(node).every((tab) => nodes.includes(tab))) load.strike = how;
+    }
+  }
+
+  /** A page has ended, and has released what it held. If it was the last of its profile, its browser may have ended with it. */
+  pageEnded({ id, strike }: Neighbour, how: TabEnding, isPowerCut: boolean): void {
+    const { profile } = this.placeOf(id);
+    if (how === "reload" || profile.slots.some(({ load }) => load !== undefined)) return;
+    if (isPowerCut) this.crash(id, { cause: "power-cut", lostUs: this.lostAgeUs(profile, strike) });
+    else if (how === "kill" && strike !== undefined) this.crash(id, { cause: "kill", lostUs: 0 });
+    else profile.disk.flush();
+  }
+
+  /** It does not depend on the time, so that a fault loses as much when shrinking moves it. */
+  private lostAgeUs({ name }: Profile, strike: BrowserStrike | undefined): number {
+    if (strike?.unsynced !== undefined) return strike.unsynced === "lost" ? writeBackUs : 0;
+    return lostAgesUs[finish(mix(hashText(`${name} ${strike?.id}`), this.seed)) % lostAgesUs.length]!;
+  }
+
+  private crash(node: NodeId, crash: BrowserCrash): void {
+    const { profile } = this.placeOf(node);
+    const writes = profile.disk.crash(crash, this.cluster.nowUs);
+    const all = Object.values(writes).flat();
+    if (all.length > 0) profile.loss = { cause: crash.cause, writes };
+    for (const { beganAtUs, atUs } of all)
+      if (beganAtUs !== undefined) this.cluster.lives?.discarded.push({ node, beganAtUs, atUs });
   }
 
   /** After the heal, a terminated process starts again at once. So all pages take equally long to leave, and none loads beside an old one. */

@@ -29,7 +29,7 @@ export const pageGlobals: readonly string[] = [
   ...indexedDbGlobals,
   ...["globalThis", "global", "window", "self", "top", "parent", "opener", "Window", pageEnv],
   ...["document", "location", "navigator", "origin", "isSecureContext", "crossOriginIsolated", "devicePixelRatio"],
-  ...["addEventListener", "removeEventListener", "dispatchEvent", "reportError"],
+  ...["EventTarget", "addEventListener", "removeEventListener", "dispatchEvent", "reportError"],
   ...["setTimeout", "setInterval", "clearTimeout", "clearInterval"],
   ...["requestAnimationFrame", "cancelAnimationFrame", "requestIdleCallback", "cancelIdleCallback"],
   ...["Storage", "localStorage", "sessionStorage", "Lock", "LockManager"],

@@ -23,8 +23,9 @@ describe("the life of a tab", () => {
   it.each([
     ["terminate", leaving, "2 2"],
     ["close", leaving, "1 2"],
-    ["kill", [], "2 2"],
-    ["power-cut", [], "2 2"],
+    // The only tab of a profile takes its browser with it.
+    ["kill", [], "2 1"],
+    ["power-cut", [], "2 1"],
   ])("%s fires its events, and keeps what a browser keeps", async (fault, events, counts) => {
     const item = { [fault]: "tab", at: "1s", for: "100ms", ...(events.length === 0 && { between: "handlers" }) };
     const { lines, run } = await runPage({ page: logEvents + counting, faults: [item] });

@@ -8,7 +8,7 @@ import { evidenceOf, failureBehind, isPlatformError } from "../nodejs/fault-erro
 import { blameLack } from "../nodejs/lacking.ts";
 import { lineOfError } from "../nodejs/places.ts";
 import { isDuringFault, isOwnSignalAbort } from "./aborts.ts";
-import { dispatch, eventClasses } from "./apis/events.ts";
+import { dispatchInScript, eventClasses } from "./apis/events.ts";
 import { isTransactionAbort } from "./indexeddb/idl.ts";
 import type { MissingApis } from "./missing-apis.ts";
 import type { PageLoad } from "./page-load.ts";
@@ -59,11 +59,8 @@ export function handleErrors(load: PageLoad, window: EventTarget, missing: Missi
       const event = isRejection
         ? new eventClasses.PromiseRejectionEvent("unhandledrejection", { reason: error, cancelable: true })
         : new eventClasses.ErrorEvent("error", { error, message: `Uncaught ${message}`, cancelable: true });
-      const isUnhandled = dispatch(load, window, event);
-      // Node.js reports what a listener throws in a tick.
-      process.nextTick(() => {
-        isReporting = false;
-      });
+      const isUnhandled = dispatchInScript(load, window, event);
+      isReporting = false;
       if (!isUnhandled) return true;
     }
     const line = lineOfError(error);

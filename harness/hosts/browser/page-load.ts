@@ -16,7 +16,7 @@ import type { ProcessHost } from "../machine/process.ts";
 import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
 import { callerMark, callersNow, followLines, isInPackage, lineNow } from "../nodejs/places.ts";
 import type { BrowserRun } from "./browser-run.ts";
-import { contentsOf, describeNote } from "./indexeddb/notes.ts";
+import { contentsOf, describeFirstWrite, describeNote } from "./indexeddb/notes.ts";
 import type { Neighbour, Profile, TabSlot } from "./profile.ts";
 import type { StorageNote, TabEnding } from "./tab.ts";
 
@@ -24,7 +24,7 @@ import type { StorageNote, TabEnding } from "./tab.ts";
 const freeTasks = 5_000;
 
 /** The tasks of one source keep their order. */
-export type TaskSource = "page" | "broadcast" | "storage" | "lock" | "message" | "network";
+export type TaskSource = "page" | "broadcast" | "storage" | "lock" | "blob" | "message" | "network";
 
 interface Posted {
   readonly work: () => void;
@@ -54,7 +54,7 @@ export class PageLoad implements Neighbour {
   /** Called when the page runs no more code, to release what it holds in its profile. */
   readonly onEnd: ((how: TabEnding) => void)[] = [];
   private readonly run: BrowserRun;
-  private readonly inbox: Posted[] = [];
+  private readonly inbox: { readonly posted: Posted; readonly atUs: number }[] = [];
   private readonly afterTasks: (() => void)[] = [];
   /** By source: when its last task is due, in ms. */
   private readonly lastDueMs = new Map<TaskSource, number>();
@@ -79,6 +79,10 @@ export class PageLoad implements Neighbour {
 
   get isAlive(): boolean {
     return !this.app.dead;
+  }
+
+  get nowUs(): number {
+    return this.run.cluster.nowUs;
   }
 
   /** Whether the run keeps a trace, and so needs sentences and lines. */
@@ -135,6 +139,7 @@ export class PageLoad implements Neighbour {
   }
 
   note(note: StorageNote): void {
+    if (note.mode !== "readonly" && note.abortReason === undefined) this.writeToDisk(note);
     const isRead = note.mode === "readonly" || (!note.hasWrites && note.abortReason === undefined);
     const fact = isRead ? "storage-read" : note.abortReason === undefined ? "storage-commit" : "storage-abort";
     const whose = note.tab === this.id ? "" : `, which ${note.tab} began`;
@@ -176,19 +181,33 @@ export class PageLoad implements Neighbour {
     for (const listener of this.onVisibility) listener();
   }
 
-  /** Call it in a handler of this tab's machine, whose clock decides when the tasks are due. */
+  /**
+   * Call it in a handler of this tab's machine, whose clock decides when the tasks are due. A task's delay also passes while the tab is stopped.
+   * So a resumed tab gets what was posted meanwhile before the response to any new request, such as that for a lock.
+   */
   emptyInbox(): void {
-    if (this.inbox.length > 0) for (const posted of this.inbox.splice(0)) this.schedule(posted);
+    if (this.inbox.length === 0) return;
+    const { nowUs } = this;
+    for (const { posted, atUs } of this.inbox.splice(0))
+      this.schedule({ ...posted, delayMs: Math.max(0, posted.delayMs - (nowUs - atUs) / 1_000) });
   }
 
-  /** `hasContext`: whether this happens in a handler of the tab's machine. */
-  end(how: TabEnding, hasContext: boolean): void {
-    this.hasContext = hasContext;
+  /** A power cut happens outside the handlers of the tab's machine. */
+  end(how: TabEnding, isPowerCut: boolean): void {
+    this.hasContext = !isPowerCut;
     this.slot.load = undefined;
     this.slot.departure = undefined;
     if (how === "close") this.slot.sessions.clear();
     this.slot.isOpen = how !== "close";
     for (const release of this.onEnd.splice(0)) release(how);
+    this.run.pageEnded(this, how, isPowerCut);
+  }
+
+  private writeToDisk(note: StorageNote): void {
+    const { disk } = this.profile;
+    if (note.unsynced === undefined) disk.syncCommits(this.url.origin);
+    else if (note.hasWrites)
+      disk.addCommit(this.url.origin, { ...note.unsynced, atUs: this.nowUs, subject: () => describeFirstWrite(note) });
   }
 
   private enqueue(posted: Posted): void {
@@ -196,7 +215,7 @@ export class PageLoad implements Neighbour {
     if (currentProcess() === this.app) {
       this.emptyInbox();
       this.schedule(posted);
-    } else if (this.inbox.push(posted) === 1) this.run.wake(this.id);
+    } else if (this.inbox.push({ posted, atUs: this.nowUs }) === 1) this.run.wake(this.id);
   }
 
   private schedule({ work, delayMs, source }: Posted): void {

@@ -6,6 +6,7 @@ import type { ProcessHost } from "../machine/process.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
 import { type NodeMachineOptions, NodeProcess } from "../nodejs/node-process.ts";
 import type { BrowserRun } from "./browser-run.ts";
+import { describeLoss } from "./disk.ts";
 import { PageLoad } from "./page-load.ts";
 import type { Departure } from "./profile.ts";
 import type { TabEnding } from "./tab.ts";
@@ -34,7 +35,7 @@ export function withPage(run: BrowserRun, options: PageOptions): MachineOptions<
       return current;
     },
     restartDelayMs: reloadMs,
-    onPowerCut: () => current?.end("kill", false),
+    onPowerCut: () => current?.end("kill", true),
     supervisor({ wasTerminating }, { ctx }) {
       if (wasTerminating) return "restart";
       // Invariants learn from an exit that the page no longer holds what it has stated.
@@ -83,14 +84,13 @@ export class PageProcess extends NodeProcess {
   }
 
   override kill(): void {
-    this.end(this.ending, true);
+    this.end(this.ending, false);
   }
 
-  /** `hasContext`: whether this happens in a handler of the tab's machine. */
-  end(how: TabEnding, hasContext: boolean): void {
+  end(how: TabEnding, isPowerCut: boolean): void {
     if (this.isDead) return;
     super.kill();
-    this.load.end(how, hasContext);
+    this.load.end(how, isPowerCut);
   }
 
   /** Runs the page's modules with the globals of a window. Those of Node.js remain for the simulation's own use. */
@@ -108,9 +108,22 @@ export class PageProcess extends NodeProcess {
       text: `loads ${what}${slot.isOpen ? " again" : ""}${load.isHidden ? ", hidden" : ""}`,
       ...(hasVersions && { version }),
     }));
+    this.stateLoss();
     slot.isOpen = true;
     window.finishLoading();
     return program.start([window.runtime]);
+  }
+
+  /** No tab runs when a browser loses its writes, so the first one that loads afterwards states that. */
+  private stateLoss(): void {
+    const { load } = this;
+    const { loss, name } = load.profile;
+    if (loss === undefined) return;
+    load.profile.loss = undefined;
+    const cause = loss.cause === "kill" ? "was killed" : "lost power";
+    load.state("storage-loss", () => ({
+      text: `finds that the browser of ${name} ${cause} before it had saved ${describeLoss(loss.writes)}`,
+    }));
   }
 
   /**

@@ -1,6 +1,8 @@
 /** A browser's profile: what its tabs share, and what outlives each load of a page. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { BrowserStrike } from "../../sim/model/pages.ts";
+import { type BrowserCrash, type Loss, ProfileDisk } from "./disk.ts";
 import { CookieStore } from "./network/cookies.ts";
 import type { Tab, TabEnding } from "./tab.ts";
 
@@ -16,6 +18,8 @@ export interface Neighbour extends Tab {
   refresh(): void;
   readonly isLeaving: boolean;
   readonly isDiskFull: boolean;
+  /** Set once a fault is to end its whole browser. */
+  strike?: BrowserStrike;
 }
 
 /** One tab of a profile, through all its loads. */
@@ -48,13 +52,19 @@ const hopLimitsMs = [0.2, 1, 5];
 export class Profile {
   readonly name: string;
   readonly slots: readonly TabSlot[];
-  readonly cookies = new CookieStore();
+  readonly disk = new ProfileDisk();
+  readonly cookies: CookieStore;
+  /** What its last crash has lost, until the next load has stated that. */
+  loss: { readonly cause: BrowserCrash["cause"]; readonly writes: Loss } | undefined;
   readonly maxHopMs: number;
   private readonly origins = new Map<string, Map<unknown, unknown>>();
 
-  /** `speed`: a random integer. */
-  constructor(name: string, tabs: readonly NodeId[], speed: number) {
+  /** `speed`: a random integer. `nowUs`: the time of the run. */
+  constructor(name: string, tabs: readonly NodeId[], speed: number, nowUs: () => number) {
     this.name = name;
+    this.cookies = new CookieStore((names, user, undo) =>
+      this.disk.addCookie({ ...(user === "script" && { beganAtUs: nowUs() }), atUs: nowUs(), subject: () => names, undo }),
+    );
     this.slots = tabs.map((id) => new TabSlot(id));
     this.maxHopMs = hopLimitsMs[speed % hopLimitsMs.length]!;
   }

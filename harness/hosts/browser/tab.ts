@@ -15,6 +15,8 @@ export interface Tab {
   random(): number;
   /** The page's `performance.now()`. */
   now(): number;
+  /** The time of the run, which all tabs share, in µs. */
+  readonly nowUs: number;
   /** Reports an uncaught error in a listener. */
   reportError(error: unknown): void;
   /** The user's line that is calling. Cheap when the run has no trace. */
@@ -50,6 +52,8 @@ export interface StorageNote {
   readonly line: string | undefined;
   /** Why it was aborted, such as "its tab was reloaded". Absent if it was committed. */
   readonly abortReason: string | undefined;
+  /** Set for a commit that the browser does not sync: when the transaction began, in µs of the run, and what reverts it. Any other commit syncs. */
+  readonly unsynced?: { readonly beganAtUs: number; undo(): void };
   /** Its requests in order. They are formatted at each call, so that runs without a trace do not pay for it. */
   accesses(): readonly StorageAccess[];
 }

@@ -1,13 +1,13 @@
 /** The global object of one load of a page. What it does not define, such as `Array` or `URL`, it shares with Node.js. */
 
-import { getEventListeners } from "node:events";
 import { nodeHostKey } from "../common/node-host.ts";
 import { publish } from "../nodejs/globals.ts";
 import { emptyModule, pageEnv } from "../nodejs/modules/browser.ts";
 import type { Rebind } from "../nodejs/modules/code.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
+import { delayBlobReads } from "./apis/blobs.ts";
 import { createBroadcastChannel } from "./apis/broadcast.ts";
-import { defineHandlers, dispatch, eventClasses, PageTarget } from "./apis/events.ts";
+import { createEventTarget, defineHandlers, dispatch, eventClasses, hasListener, PageTarget, setParent } from "./apis/events.ts";
 import { lockClasses } from "./apis/locks.ts";
 import { createMessaging } from "./apis/ports.ts";
 import { createDocument, createLocation, createNavigator, type PageDocument } from "./apis/surroundings.ts";
@@ -110,9 +110,8 @@ function metaOf({ app: { env } }: PageLoad): object {
 /** Makes the window's events follow the state of its tab. Returns `finishLoading`. */
 function connectEvents(load: PageLoad, window: Window, document: PageDocument): () => void {
   const fire = (target: EventTarget, event: Event): void => load.app.act(() => dispatch(load, target, event));
-  const bubble = (type: string): void => {
-    for (const target of [document, window]) fire(target, new Event(type, { bubbles: true }));
-  };
+  const bubble = (type: string): void => fire(document, new Event(type, { bubbles: true }));
+  setParent(document, window);
   load.onVisibility.push(() => {
     if (load.isHidden && !load.isLeaving) fire(window, new eventClasses.FocusEvent("blur"));
     bubble("visibilitychange");
@@ -142,7 +141,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
   const { WebSocket, closeAll } = createWebSocket(load, ofNode["WebSocket"] as ClientClass);
   const location = createLocation(load, missing, reload);
   const document = createDocument(load, missing, window, location);
-  const { addEventListener, removeEventListener, dispatchEvent } = EventTarget.prototype;
+  const { addEventListener, removeEventListener, dispatchEvent } = PageTarget.prototype;
   Object.assign(target, {
     ...Object.fromEntries(sharedWithNode.map((name) => [name, ofNode[name]])),
     ...{ globalThis: window, window, self: window, top: window, parent: window, opener: null, name: "", closed: false, Window },
@@ -150,6 +149,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
     ...{ document, navigator: createNavigator(load, missing, sendBeacon) },
     ...{ fetch, Request, WebSocket, EventSource: createEventSource(load, fetch) },
     ...eventClasses,
+    EventTarget: createEventTarget(),
     ...lockClasses,
     ...createTimers(load),
     ...createWebStorage(load, window),
@@ -168,6 +168,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
       enumerable: true,
     });
   handleErrors(load, window, missing);
+  delayBlobReads(load);
   node.proc.showsWarningsOfNode = false;
   const { BeforeUnloadEvent, PageTransitionEvent } = eventClasses;
   const types = { beforeunload: BeforeUnloadEvent, pagehide: PageTransitionEvent, unload: Event };
@@ -181,7 +182,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
       rebindWith: (rebind) => bindings.add(rebind),
     },
     finishLoading: connectEvents(load, window, document),
-    hasListener: (type) => getEventListeners(target, type).length > 0,
+    hasListener: (type) => hasListener(target, type),
     fire: (type) => void dispatch(load, window, new types[type](type, { cancelable: type === "beforeunload" })),
     closeSockets: closeAll,
   };

@@ -9,7 +9,7 @@ import zlib from "node:zlib";
 import { fixLocale } from "../../sim/contract/locale.ts";
 import { type AppProcess, currentProcess } from "./app-process.ts";
 import { absentGlobals, globalsOfThisNode } from "./builtins/absent.ts";
-import { blobStream } from "./builtins/blob.ts";
+import { blobReads, blobStream } from "./builtins/blob.ts";
 import { temporalClock } from "./builtins/date.ts";
 import { closeParsers } from "./builtins/parsers.ts";
 import { compileHere, webAssembly } from "./builtins/webassembly.ts";
@@ -92,12 +92,13 @@ export function leadGlobals({ warns = true, hasUserCode = true } = {}): () => vo
   };
 }
 
-/** Replacements for functions whose work Node would finish in real time. */
+/** Replacements for functions whose work Node would finish in real time, or earlier than a browser. */
 function withoutRealWaits(): (readonly [holder: object, name: string, value: unknown])[] {
   const isInProcess = (): boolean => currentProcess() !== undefined;
   const stream = blobStream(isInProcess);
   const compilers = Object.entries(compileHere(isInProcess)).map(([name, call]) => [webAssembly, name, call] as const);
-  return stream === undefined ? compilers : [...compilers, [Blob.prototype, "stream", stream]];
+  const ofBlobs = Object.entries({ ...blobReads(), ...(stream !== undefined && { stream }) });
+  return [...compilers, ...ofBlobs.map(([name, call]) => [Blob.prototype, name, call] as const)];
 }
 
 /** Node's classes call the real `process.emitWarning` also when a page uses them, so their warnings are filtered here. */

@@ -18,5 +18,14 @@ export interface LifeEvent {
   readonly change: LifeChange;
 }
 
+/** A write that a replica has made, and that its platform has lost later, as a killed browser does. */
+export interface DiscardedWrite {
+  /** The replica, or one that shares its storage. */
+  readonly node: NodeId;
+  readonly beganAtUs: number;
+  /** When it took effect. */
+  readonly atUs: number;
+}
+
 /** What only a machine knows about its process. "left" and "killed" are for ends that no fault reports. */
 export type LifeNote = "hidden" | "shown" | "left" | "killed";

@@ -14,6 +14,15 @@ export interface Browsers {
   setOffline(id: string, node: NodeId, isOffline: boolean): void;
   /** The tab has just been told to terminate, and is to close instead of reloading. */
   close(node: NodeId): void;
+  /** A fault is about to end these nodes without warning. A profile whose tabs are all among them loses its browser. */
+  strike(nodes: readonly NodeId[], how: BrowserStrike): void;
+}
+
+export interface BrowserStrike {
+  /** The id of the fault. */
+  readonly id: string;
+  /** What a power cut does to the writes that the operating system has not synced. By default the seed decides. */
+  readonly unsynced: "lost" | "kept" | undefined;
 }
 
 /** The facts at which faults can be aimed. Each fact is also a selector, for the tab that recorded the fact last. */
@@ -27,6 +36,7 @@ export type PageFact =
   | "page-network"
   | "storage-read"
   | "storage-abort"
+  | "storage-loss"
   | "channel-post"
   | "channel-miss"
   | "uncaught-error";

@@ -6,7 +6,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { FaultId } from "../model/fault-target.ts";
-import type { LifeChange, LifeEvent, LifeNote } from "../model/lives.ts";
+import type { DiscardedWrite, LifeChange, LifeEvent, LifeNote } from "../model/lives.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 
 type ThrottleReason = "hidden" | "slow" | "clock" | `disk ${FaultId}`;
@@ -14,6 +14,7 @@ type ThrottleReason = "hidden" | "slow" | "clock" | `disk ${FaultId}`;
 export class Lives {
   /** In the order of time. */
   readonly events: LifeEvent[] = [];
+  readonly discarded: DiscardedWrite[] = [];
   /**
    * Returns the group of servers that share their storage with this server, such as the tabs of a browser's profile. A world with
    * such groups replaces this function.

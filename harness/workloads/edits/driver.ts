@@ -58,6 +58,7 @@ export class EditsDriver implements Partial<RunDriver> {
       replicaCount,
       hasOtherServers,
       lives: [...lives!.events],
+      ...(lives!.discarded.length > 0 && { discarded: [...lives!.discarded] }),
       profiles,
       destroyed,
       comparison: this.comparison,

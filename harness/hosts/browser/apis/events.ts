@@ -1,6 +1,8 @@
-/** The classes of events that Node.js lacks or has only in some versions, and attributes such as `onmessage`. */
+/** A page's event targets, attributes such as `onmessage`, and the classes of events that Node.js lacks or has only in some versions. */
 
-import { setMaxListeners } from "node:events";
+import { drain } from "../../../sim/tasks/drain.ts";
+import { currentProcess } from "../../nodejs/app-process.ts";
+import { Listeners, type PathEntry, propagate, toEvent } from "./listeners.ts";
 
 type EventClass = new (type: string, init?: Readonly<Record<string, unknown>>) => Event;
 
@@ -31,18 +33,92 @@ export const eventClasses = {
 // Pages assign a text to it, and Node's own is read-only.
 Object.defineProperty(eventClasses.BeforeUnloadEvent.prototype, "returnValue", { value: "", writable: true });
 
-/** An EventTarget that does not warn of many listeners. */
+/** The key of a target's state. A private field could not be read through a proxy, such as the window. */
+const stateKey = Symbol("listeners");
+
+interface TargetState {
+  readonly listeners: Listeners;
+  parent: EventTarget | undefined;
+}
+
+/** Undefined for a target of Node.js, such as an AbortSignal. */
+const stateOf = (target: EventTarget): TargetState | undefined => Reflect.get(target, stateKey);
+
+/** An EventTarget as in a browser. Its methods also accept a target of Node.js as their receiver. */
 export class PageTarget extends EventTarget {
   constructor() {
     super();
-    setMaxListeners(0, this);
+    Object.defineProperty(this, stateKey, { value: { listeners: new Listeners(), parent: undefined } });
+  }
+
+  override addEventListener(...args: Parameters<EventTarget["addEventListener"]>): void {
+    const state = stateOf(this);
+    if (state === undefined) super.addEventListener(...args);
+    else state.listeners.add(...args);
+  }
+
+  override removeEventListener(...args: Parameters<EventTarget["removeEventListener"]>): void {
+    const state = stateOf(this);
+    if (state === undefined) super.removeEventListener(...args);
+    else state.listeners.remove(...args);
+  }
+
+  override dispatchEvent(event: Event): boolean {
+    if (stateOf(this) === undefined) return super.dispatchEvent(event);
+    const app = currentProcess()!;
+    return notify(this, toEvent(event), { isTrusted: false, timeStamp: app.host.elapsed() - app.startedMs }, false);
   }
 }
 
-/** Returns false if a listener has cancelled the event. `clock`: Node.js would stamp the event with the real time. */
+/** The global `EventTarget` of one load, whose prototype the page may patch. Every event target counts as its instance. */
+export function createEventTarget(): unknown {
+  const type = class extends PageTarget {
+    static override [Symbol.hasInstance](value: unknown): boolean {
+      // biome-ignore lint/complexity/noThisInStatic: a subclass inherits this method, and must test for itself
+      return Function.prototype[Symbol.hasInstance].call(this === type ? EventTarget : this, value);
+    }
+  };
+  return Object.defineProperty(type, "name", { value: "EventTarget" });
+}
+
+/** Lets the events of `target` be captured by `parent`, and bubble to it. */
+export function setParent(target: PageTarget, parent: PageTarget): void {
+  stateOf(target)!.parent = parent;
+}
+
+export function hasListener(target: PageTarget, type: string): boolean {
+  return stateOf(target)!.listeners.has(type);
+}
+
+function pathOf(object: EventTarget): PathEntry[] {
+  const { listeners, parent } = stateOf(object)!;
+  return [{ object, listeners }, ...(parent === undefined ? [] : pathOf(parent))];
+}
+
+function notify(target: EventTarget, event: Event, stamp: { isTrusted: boolean; timeStamp: number }, drains: boolean): boolean {
+  const app = currentProcess()!;
+  propagate(event, pathOf(target), {
+    ...stamp,
+    reportError: (error) => app.threw(error, false),
+    afterListener() {
+      if (drains) drain();
+      return !app.dead;
+    },
+  });
+  return !event.defaultPrevented;
+}
+
+/**
+ * Fires an event of the browser, and runs the microtasks of each listener before the next. Call it directly in a task, with no code of the
+ * page on the stack. Returns false if a listener has cancelled the event.
+ */
 export function dispatch(clock: { now(): number }, target: EventTarget, event: Event): boolean {
-  Object.defineProperty(event, "timeStamp", { value: clock.now() });
-  return EventTarget.prototype.dispatchEvent.call(target, event);
+  return notify(target, event, { isTrusted: true, timeStamp: clock.now() }, true);
+}
+
+/** Like `dispatch`, while code of the page may be on the stack. No microtask runs meanwhile. */
+export function dispatchInScript(clock: { now(): number }, target: EventTarget, event: Event): boolean {
+  return notify(target, event, { isTrusted: true, timeStamp: clock.now() }, false);
 }
 
 type Handler = (...args: unknown[]) => unknown;

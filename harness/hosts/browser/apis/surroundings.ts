@@ -63,7 +63,8 @@ export function createNavigator(load: PageLoad, missing: MissingApis, sendBeacon
     <T>(value: T) =>
     (): Promise<T> =>
       new Promise((resolve) => load.post("page", () => resolve(value), load.hopMs()));
-  const storage = { estimate: later({ quota: quotaBytes, usage: 0 }), persist: later(true), persisted: later(true) };
+  // Chromium grants persistence only to a site that is installed, bookmarked or much used.
+  const storage = { estimate: later({ quota: quotaBytes, usage: 0 }), persist: later(false), persisted: later(false) };
   return missing.watch("navigator", {
     userAgent,
     appName: "Netscape",

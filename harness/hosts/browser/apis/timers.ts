@@ -1,4 +1,13 @@
-/** A page's timers, animation frames and idle callbacks. A hidden tab gets no frames, and its timers only at whole seconds. */
+/**
+ * A page's timers, animation frames and idle callbacks.
+ *
+ * A hidden tab gets no frames, and Chromium throttles each of its timers by how it was set. A timer is *nested* if the callback of another
+ * has set it, and each repetition of an interval is nested one level deeper.
+ *
+ *     no delay, and not deeply nested     it is not throttled
+ *     a delay, and not deeply nested      it waits for the next whole second
+ *     deeply nested                       the same for five minutes. Then such timers run together, once a minute
+ */
 
 import type { Task } from "../../machine/loop.ts";
 import type { PageLoad } from "../page-load.ts";
@@ -8,21 +17,62 @@ type Callback = (...args: unknown[]) => unknown;
 /** As in the HTML standard, timers that are nested deeper than this wait at least `nestedMs`. */
 const maxNesting = 5;
 const nestedMs = 4;
-const throttledMs = 1_000;
+const secondMs = 1_000;
+const minuteMs = 60_000;
+/** A tab that has been hidden for this long is throttled intensively. */
+const graceMs = 5 * minuteMs;
 const frameMs = 16;
+
+/** The time until the next multiple of `periodMs`. An interval is due a few microseconds after the wake-up that has started it, and must not wait. */
+function untilNext(periodMs: number, nowMs: number): number {
+  const sinceMs = nowMs % periodMs;
+  return sinceMs < 0.005 ? 0 : periodMs - sinceMs;
+}
+
+/** Timers that are due in a hidden tab, and wait for the same wake-up. */
+class ThrottledQueue {
+  /** By the stopwatch of the machine, in ms. */
+  lastWakeUpMs = Number.NEGATIVE_INFINITY;
+  private readonly load: PageLoad;
+  private readonly overdue: (() => void)[] = [];
+  private wakeUp: Task | undefined;
+
+  constructor(load: PageLoad) {
+    this.load = load;
+    load.onVisibility.push(() => load.isHidden || this.wake());
+  }
+
+  add(run: () => void, waitMs: number): void {
+    this.overdue.push(run);
+    this.wakeUp ??= this.load.app.loop.after(waitMs, () => this.wake());
+  }
+
+  private wake(): void {
+    this.lastWakeUpMs = this.load.machine.elapsed();
+    this.wakeUp?.cancel();
+    this.wakeUp = undefined;
+    for (const run of this.overdue.splice(0)) this.load.app.loop.after(0, run);
+  }
+}
 
 class Timers {
   private readonly load: PageLoad;
   /** By id. A timer that waits for the next wake-up of a hidden tab keeps its last task. */
   private readonly active = new Map<number, Task>();
-  private readonly overdue: (() => void)[] = [];
-  private wakeUp: Task | undefined;
+  private readonly throttled: ThrottledQueue;
+  private readonly intensive: ThrottledQueue;
+  private hiddenSinceMs: number;
   private lastId = 0;
   private nesting = 0;
 
   constructor(load: PageLoad) {
     this.load = load;
-    load.onVisibility.push(() => load.isHidden || this.wake());
+    this.throttled = new ThrottledQueue(load);
+    this.intensive = new ThrottledQueue(load);
+    this.hiddenSinceMs = load.machine.elapsed();
+    load.onVisibility.push(() => {
+      this.hiddenSinceMs = load.machine.elapsed();
+    });
   }
 
   set(handler: unknown, timeout: unknown, args: readonly unknown[], repeats: boolean, id = ++this.lastId): number {
@@ -39,11 +89,12 @@ class Timers {
       else active.delete(id);
       if (typeof handler === "function") (handler as Callback)(...args);
     };
-    const delayMs = depth > maxNesting ? Math.max(askedMs, nestedMs) : askedMs;
+    const isDeep = depth > maxNesting;
+    const delayMs = isDeep ? Math.max(askedMs, nestedMs) : askedMs;
     // A chain of promises resets no nesting, but one through a message does. So even the shortest timer takes some time.
     active.set(
       id,
-      load.app.loop.after(Math.max(delayMs, 0.01), () => (load.isHidden ? this.postpone(run) : run())),
+      load.app.loop.after(Math.max(delayMs, 0.01), () => (load.isHidden && delayMs > 0 ? this.postpone(run, isDeep) : run())),
     );
     return id;
   }
@@ -53,18 +104,17 @@ class Timers {
     this.active.delete(Number(id));
   }
 
-  private postpone(run: () => void): void {
-    const { app, machine } = this.load;
-    this.overdue.push(run);
-    // An interval of a second is due a few microseconds after the wake-up that has started it, and must not wait for another second.
-    const sinceMs = machine.elapsed() % throttledMs;
-    this.wakeUp ??= app.loop.after(sinceMs < 0.005 ? 0 : throttledMs - sinceMs, () => this.wake());
-  }
-
-  private wake(): void {
-    this.wakeUp?.cancel();
-    this.wakeUp = undefined;
-    for (const run of this.overdue.splice(0)) this.load.app.loop.after(0, run);
+  private postpone(run: () => void, isDeep: boolean): void {
+    const { throttled, intensive } = this;
+    const nowMs = this.load.machine.elapsed();
+    if (!isDeep || nowMs - this.hiddenSinceMs < graceMs) {
+      throttled.add(run, untilNext(secondMs, nowMs));
+      if (isDeep) intensive.lastWakeUpMs = nowMs;
+      return;
+    }
+    // A minute without a wake-up also permits one, so that a long interval is not late.
+    const quietMs = Math.max(nowMs, intensive.lastWakeUpMs + minuteMs);
+    intensive.add(run, Math.min(untilNext(minuteMs, nowMs), quietMs - nowMs + untilNext(secondMs, quietMs)));
   }
 }
 

@@ -130,6 +130,7 @@ class LocalCopy implements Area {
     this.shared = load.profile.shared(load.url.origin, SharedStorage, () => new SharedStorage());
     this.items = new Map(this.shared.items);
     this.shared.copies.add(this);
+    load.profile.disk.openOrigin(load.url.origin, load.nowUs);
     load.onEnd.push(() => this.shared.copies.delete(this));
   }
 
@@ -141,6 +142,7 @@ class LocalCopy implements Area {
     const oldValue = key === null ? null : (shared.items.get(key) ?? null);
     const version = ++shared.version;
     this.ownVersions.set(key, version);
+    this.writeToDisk(change);
     apply(this.items, change);
     apply(shared.items, change);
     load.state("storage-commit", () => ({
@@ -159,6 +161,21 @@ class LocalCopy implements Area {
     }
   }
 
+  /** Call it before the change is made. */
+  private writeToDisk({ key }: Change): void {
+    const { items } = this.shared;
+    const { profile, url, nowUs } = this.load;
+    const before = (key === null ? [...items.keys()] : [key]).map((one) => ({ key: one, value: items.get(one) ?? null }));
+    profile.disk.addItem(url.origin, {
+      beganAtUs: nowUs,
+      atUs: nowUs,
+      subject: () => (key === null ? "clear()" : JSON.stringify(shortened(key, 30))),
+      undo() {
+        for (const change of before) apply(items, change);
+      },
+    });
+  }
+
   private receive({ key, value }: Change, version: number): void {
     const isNewer = (one: string | null): boolean => (this.ownVersions.get(one) ?? 0) < version;
     if (!isNewer(null)) return;
@@ -170,7 +187,7 @@ function describe({ key, value }: Change): string {
   if (key === null) return "clears localStorage";
   return value === null
     ? `removes ${JSON.stringify(key)} from localStorage`
-    : `sets ${JSON.stringify(key)} in localStorage to ${shortened(value, 60)}`;
+    : `sets ${JSON.stringify(key)} in localStorage to ${shortened(value, 60) || '""'}`;
 }
 
 export function createWebStorage(load: PageLoad, window: EventTarget): Record<string, unknown> {

@@ -181,3 +181,18 @@ test("each tab has classes of its own, so a patch reaches no other", (profile, a
   expect(profile.log).toEqual(["patched"]);
   expect(Object.keys(profile.open("c").globals)).toEqual(indexedDbGlobals);
 });
+
+test("aborts the transaction of a stopped tab once it has blocked another for a minute", (profile, a) => {
+  const b = profile.connect("b");
+  a.evaluate(`store().add("a").transaction.onabort = (event) => log(event.target.error.name)`);
+  a.stop();
+  profile.run(undefined, 100_000);
+  b.evaluate(`store().add("b").transaction.oncomplete = () => log("complete")`);
+  const startMs = profile.nowMs;
+  profile.run(() => profile.log.length > 0, 100_000);
+  expect(Math.round((profile.nowMs - startMs) / 1_000)).toBe(60);
+  a.resume();
+  profile.run();
+  expect(profile.log).toEqual(["complete", "TimeoutError"]);
+  expect(profile.keys()).toEqual([1]);
+});

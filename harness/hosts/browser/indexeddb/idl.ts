@@ -12,6 +12,7 @@ type ErrorName =
   | "QuotaExceededError"
   | "ReadOnlyError"
   | "SyntaxError"
+  | "TimeoutError"
   | "TransactionInactiveError"
   | "UnknownError"
   | "VersionError";

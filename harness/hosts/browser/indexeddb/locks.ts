@@ -30,9 +30,9 @@ export class StoreLocks<T extends Claim> {
     return [...candidates].filter((candidate) => this.mayRun(candidate));
   }
 
-  /** The transactions that no other precedes on one of their stores. */
-  holders(): T[] {
-    return [...this.queues.keys()].flatMap((store) => this.holdersOf(store));
+  /** The transactions that no other precedes on one of these stores. */
+  holders(stores: Iterable<string> = this.queues.keys()): T[] {
+    return [...stores].flatMap((store) => this.holdersOf(store));
   }
 
   private holdersOf(store: string): T[] {

@@ -59,6 +59,11 @@ export function describeNote(note: StorageNote): string {
   return `${mode === "readonly" ? "finishes" : "commits"} ${what}${requests}`;
 }
 
+/** For example: `put "cursor" in meta`. */
+export function describeFirstWrite(note: StorageNote): string {
+  return describeAccess(note.accesses().find(({ action }) => action !== "read")!);
+}
+
 function describeAccess({ action, store, key }: StorageAccess): string {
   if (key === undefined) return action === "put" ? `put in ${store}` : `${action} ${store}`;
   return `${action} ${key.length > maxKeyLength ? `${key.slice(0, maxKeyLength)}…` : key} in ${store}`;

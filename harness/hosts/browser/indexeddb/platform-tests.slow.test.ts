@@ -68,6 +68,8 @@ function pageOf(files: readonly string[]): string {
   return `import setUp from "./harness.cjs";
     const files = {${bodies.join(",\n")}};
     const file = Object.keys(files)[Number(process.env.HOSTNAME.slice(3) || 1) - 1];
+    // Some files throw in listeners on purpose, which would end the run as a violation.
+    if (files[file].toString().includes("allow_uncaught_exception")) addEventListener("error", (event) => event.preventDefault());
     setUp((line) => platformTests.report(file, line));
     files[file]();`;
 }
@@ -90,7 +92,7 @@ async function runFiles(files: readonly string[], results: Map<string, string | 
   // The harness fails a test after 60 s.
   const { run } = await runPage({ page: pageOf(files), files: { "harness.cjs": harnessScript() }, role, forMs: 62_000 });
   vi.unstubAllGlobals();
-  expect(run.verdict, `${files.join()}: ${run.unknown}`).toBe("valid");
+  expect(run.verdict, `${files.join()}: ${run.unknown ?? run.violation?.sentence}`).toBe("valid");
 }
 
 describe.skipIf(!has("converted"))("outside data", () => {

@@ -5,6 +5,7 @@ import { drain } from "../../../sim/tasks/drain.ts";
 import type { Tab } from "../tab.ts";
 import { type Classes, makeClasses } from "./bindings.ts";
 import { toDictionary, toText } from "./idl.ts";
+import { Watchdog } from "./watchdog.ts";
 
 interface Versions {
   readonly oldVersion: number;
@@ -20,6 +21,7 @@ export class Session {
   readonly tab: Tab;
   readonly classes: Classes = makeClasses();
   readonly VersionChangeEvent = makeVersionChangeEvent();
+  readonly watchdog: Watchdog;
   hasEnded = false;
   /** How many of its transactions may write, and are neither committed nor aborted. */
   openWriters = 0;
@@ -30,6 +32,7 @@ export class Session {
 
   constructor(tab: Tab) {
     this.tab = tab;
+    this.watchdog = new Watchdog(tab);
     this.random = stream("indexeddb", tab.random());
   }
 

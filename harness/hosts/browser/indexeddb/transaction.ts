@@ -50,7 +50,8 @@ interface Operation {
 /** A transaction that has waited this long commits those of stopped tabs that are ready for it. */
 const takeOverMs = 50;
 
-export class Transaction extends Target {
+export abstract class Transaction extends Target {
+  abstract readonly durability: string;
   readonly db: Owner;
   readonly mode: Mode;
   /** The stores that it locks. An upgrade needs no locks, as it has the only connection. */
@@ -60,9 +61,12 @@ export class Transaction extends Target {
   state: "active" | "inactive" | "committing" | "finished" = "active";
   error: DOMException | null = null;
   isAborted = false;
+  /** How many of its requests the page has handled. */
+  progress = 0;
   private readonly line: string | undefined;
   /** Those whose events are still to come, in order. */
   private readonly pending = new Set<Operation>();
+  private readonly beganAtUs: number;
   private isStarted: boolean;
   private isSettled = false;
   /** The first error that the page could not handle, because it had already called commit(). */
@@ -74,12 +78,15 @@ export class Transaction extends Target {
     this.mode = mode;
     this.scope = scope;
     this.line = line;
+    this.beganAtUs = this.session.tab.nowUs;
     this.isStarted = db.locks.add(this);
     if (mode === "readwrite") this.session.openWriters++;
     if (mode === "versionchange") this.state = "inactive";
     else this.session.atCheckpoint(() => this.deactivate());
-    if (!this.isStarted && db.locks.holders().some(({ session }) => session !== this.session))
+    if (this.isStarted) return;
+    if (db.locks.holders().some(({ session }) => session !== this.session))
       this.session.tab.queueTask(() => this.takeOver(), takeOverMs);
+    this.session.watchdog.watch(this);
   }
 
   protected get parent(): Target {
@@ -153,6 +160,24 @@ export class Transaction extends Target {
     if (!this.isSettled) this.abortWith(null, hasWaited ? `${reason} while it waited for an earlier transaction` : reason);
   }
 
+  /** Whether it has neither got its stores nor been aborted. */
+  get isWaiting(): boolean {
+    return !this.isStarted && !this.isSettled;
+  }
+
+  /** The running transactions of other tabs that hold one of its stores. */
+  blockers(): Transaction[] {
+    return this.db.locks.holders(this.scope).filter(({ isStarted, session }) => isStarted && session !== this.session);
+  }
+
+  /** It has made no progress for too long, while `waiting` needed its stores. Called in a task of the latter's tab. */
+  timeOut(waiting: Transaction): void {
+    const error = failure("TimeoutError", "Transaction timed out due to inactivity.");
+    if (this.state === "committing") this.commitNow(waiting.session);
+    else this.abortWith(error, "its tab was stopped, and it blocked another tab for a minute", waiting.session);
+    waiting.takeOver();
+  }
+
   private whyNotActive(): string {
     return this.state === "inactive" ? "The transaction is not active." : "The transaction has finished.";
   }
@@ -175,6 +200,7 @@ export class Transaction extends Target {
 
   private deliver(operation: Operation): void {
     if (!this.pending.delete(operation)) return;
+    this.progress++;
     const { request } = operation;
     const outcome = this.execute(operation);
     const hasFailed = outcome instanceof DOMException;
@@ -198,7 +224,7 @@ export class Transaction extends Target {
 
   /** Commits what it waits for. The database has no tasks of its own, but does not depend on a tab that has asked for a commit. */
   private takeOver(): void {
-    while (!this.isStarted && !this.isSettled) {
+    while (this.isWaiting) {
       const ready = this.db.locks.holders().find((other) => other.isStarted && other.state === "committing");
       if (ready === undefined) return;
       ready.commitNow(this.session);
@@ -218,7 +244,7 @@ export class Transaction extends Target {
     else this.settle(actor, null, undefined);
   }
 
-  private abortWith(error: DOMException | null, reason: string): void {
+  private abortWith(error: DOMException | null, reason: string, actor = this.session): void {
     this.state = "finished";
     this.error = error;
     for (const { request } of this.pending) {
@@ -226,19 +252,31 @@ export class Transaction extends Target {
       if (request !== undefined) this.session.post(() => request.fire(request.fail(failure("AbortError", message))));
     }
     this.pending.clear();
-    this.settle(this.session, error, reason);
+    this.settle(actor, error, reason);
   }
 
   /** Keeps or reverts the changes, and frees the stores. */
   private settle(actor: Session, error: DOMException | null, abortReason: string | undefined): void {
     const { db, mode, session, accesses } = this;
     this.isSettled = true;
+    session.watchdog.forget(this);
     this.isAborted = abortReason !== undefined;
     const steps = this.undo.splice(0);
-    if (this.isAborted) for (const step of steps.reverse()) step();
+    const undo = (): void => {
+      for (const step of steps.reverse()) step();
+    };
+    if (this.isAborted) undo();
     if (mode === "versionchange") db.upgradeSettled();
     if (mode === "readwrite") session.openWriters--;
-    const details = { mode, stores: this.scope, line: this.line, abortReason, accesses: () => accesses.map(showAccess) };
+    const unsynced = mode === "readwrite" && this.durability !== "strict" && { unsynced: { beganAtUs: this.beganAtUs, undo } };
+    const details = {
+      mode,
+      stores: this.scope,
+      line: this.line,
+      abortReason,
+      accesses: () => accesses.map(showAccess),
+      ...unsynced,
+    };
     const hasWrites = mode === "versionchange" || accesses.some(({ action }) => action !== "read");
     actor.tab.note({ tab: session.tab.id, database: db.name, hasWrites, isOverlapping: session.openWriters > 0, ...details });
     session.post(() => {
@@ -251,6 +289,7 @@ export class Transaction extends Target {
 
   private start(): void {
     this.isStarted = true;
+    this.session.watchdog.forget(this);
     for (const operation of this.pending) this.session.post(() => this.deliver(operation));
     if (this.state === "committing") this.queueCommit();
   }

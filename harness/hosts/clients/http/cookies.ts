@@ -23,6 +23,12 @@ export type CookieUser = "http" | "script";
 export class CookieJar {
   private readonly cookies = new Map<string, Cookie>();
 
+  copy(): CookieJar {
+    const jar = new CookieJar();
+    for (const [key, cookie] of this.cookies) jar.cookies.set(key, cookie);
+    return jar;
+  }
+
   /** Takes the Set-Cookie fields of the response to a request for `target`, or the texts that a script at `target` assigns. */
   add(fields: readonly string[], target: string, nowMs: number, user: CookieUser = "http"): void {
     for (const field of fields) {

@@ -52,6 +52,59 @@ export const pageProbes: readonly Probe[] = [
     ],
   },
   {
+    name: "a hidden tab runs a timer without a delay at once",
+    steps: [
+      ["a", "hide"],
+      [
+        "a",
+        `const start = Date.now();
+         for (let i = 0; i < 4; i++) await wait(0);
+         return Date.now() - start < 900;`,
+      ],
+      ["a", "show"],
+    ],
+  },
+  alone(
+    "an event passes the window and the document, and a page's own runs no microtasks in between",
+    `const note = (name) => (e) => { see([name, e.eventPhase, e.target === document, e.currentTarget === window]); queueMicrotask(() => see("microtask")); };
+     const removed = note("removed");
+     addEventListener("x", note("bubbling"));
+     addEventListener("x", note("capturing"), true);
+     addEventListener("x", removed, true);
+     removeEventListener("x", removed, true);
+     document.addEventListener("x", note("target"));
+     document.addEventListener("x", (e) => e.detail && e.stopPropagation());
+     for (const detail of [false, true]) document.dispatchEvent(new CustomEvent("x", { bubbles: true, detail }));
+     return heard(10);`,
+  ),
+  alone(
+    "every event target is an EventTarget, and a subclass has only its own instances",
+    `class Own extends EventTarget {}
+     const all = [window, document, new AbortController().signal, new BroadcastChannel(key), indexedDB.open(key), new Own(), {}];
+     return [EventTarget.name, all.map((one) => one instanceof EventTarget), all.map((one) => one instanceof Own)];`,
+  ),
+  alone(
+    "a transaction is over once a Blob has been read",
+    `await connect();
+     for (const method of ["arrayBuffer", "text"]) {
+       const s = store();
+       await new File(["x"], "name").slice()[method]();
+       see(await attempt(() => void s.put(1, 1)));
+     }
+     return seen;`,
+  ),
+  alone("storage is not persistent", "return [await navigator.storage.persisted(), await navigator.storage.persist()]"),
+  {
+    name: "a resumed tab has heard of an old write when it gets a lock",
+    steps: [
+      ["a", "setTimeout(() => navigator.locks.request(key, () => see(localStorage.getItem(key))), 1500)"],
+      ["a", "stop"],
+      ["b", `localStorage.setItem(key, "new"); await wait(1500)`],
+      ["a", "resume"],
+      ["a", "return heard(1)"],
+    ],
+  },
+  {
     name: "a stopped tab runs an overdue interval once",
     steps: [
       ["a", "my.times = []; setInterval(() => my.times.push(performance.now()), 200)"],

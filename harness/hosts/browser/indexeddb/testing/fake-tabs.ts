@@ -88,6 +88,9 @@ export class FakeTab implements Tab {
   now(): number {
     return this.profile.nowMs;
   }
+  get nowUs(): number {
+    return this.profile.nowMs * 1_000;
+  }
   reportError(error: unknown): void {
     this.profile.errors.push(error);
   }

@@ -73,6 +73,7 @@ function rankFacts(
     one.page.profile === other.page.profile && one.page.stores!.some((store) => other.page.stores!.includes(store));
   const groups = [
     withoutRepeats(named(facts, "uncaught-error")).slice(0, 2),
+    named(facts, "storage-loss"),
     withoutRepeats(named(facts, "storage-abort")),
     named(ofItem, "storage-commit"),
     beforeStops,
@@ -93,7 +94,7 @@ function rankFacts(
 function factStep({ n, atUs, node, name, page }: TabFact, savesItem: boolean): CauseStep {
   const { line, caller, missedBy = [] } = page;
   const missed = missedBy.length === 0 ? "" : `; ${missedBy.join(" and ")} ${missedBy.length === 1 ? "is" : "are"} not listening`;
-  const text = cut(visible(page.text).replace(longHash, "$1~"), max.length);
+  const text = cut(visible(page.text).replace(longHash, "$1~"), name === "storage-loss" ? 2 * max.length : max.length);
   const step = { n, atUs, who: node, changes: [], weight: "fact" } as const;
   if (line === undefined) return { ...step, text: `${text}${missed}` };
   const isMarked = savesItem || name === "storage-abort" || name === "uncaught-error";
@@ -118,7 +119,7 @@ function endStep(trace: readonly TraceRecord[], facts: readonly TabFact[], end: 
   const text =
     end.by === ""
       ? "is closed and reopened, as all tabs are for the last comparison"
-      : `${unload?.page.text ?? "crashes"}${then}`;
+      : `${unload?.page.text ?? (end.how === undefined ? "loses power" : "crashes")}${then}`;
   return { n, atUs, who: end.node, changes: [], weight: "fault", text };
 }
 
