@@ -52,7 +52,7 @@ function tabFault<const W extends string, Item extends object = object, Own exte
 
 export const hide = tabFault({
   word: "hide",
-  doc: "A person turns away from a tab. It gets no more operations, and is hidden 100 ms later. It then gets no animation frames, and its timers run at most once a second.",
+  doc: "A person turns away from a tab. It gets no more operations, and is hidden 100 ms later. It then gets no animation frames, and most of its timers run once a second, or after five minutes once a minute.",
   effect: "a tab was hidden",
   whose: "who is hidden",
   begin: (world, id, nodes) =>
