@@ -51,6 +51,8 @@ export interface DriverContext {
   readonly mayEndEarly?: boolean;
   /** Whether it ends the run when the replicas first agree. A candidate of shrinking has then lost a failure that came before that. */
   readonly endsAtAgreement?: boolean;
+  /** With `mayEndEarly`: the least time for which replicas must show the same wrong state before the run ends, in µs. */
+  readonly stuckUs?: number;
   /** Whether it leaves out the last comparison, after all replicas were reopened. That is no verdict either. */
   readonly skipsReopening?: boolean;
   /** Given if the plan has final edits: the wait before them, and whether they come before the replicas are reopened. */

@@ -170,13 +170,14 @@ export class EndPhase {
     }
   }
 
-  /** Whether the replicas have shown the same wrong state for as long as an agreement must last. Call it after each comparison. */
+  /** Whether the replicas have shown the same wrong state for at least as long as an agreement must last. Call it after each comparison. */
   private isStuck({ comparison, problem }: Result): boolean {
     const ids = Object.values(comparison.reads);
     const outputs = this.context.history().flatMap(({ id, output }) => (ids.includes(id) ? [output] : []));
     const text = JSON.stringify([problem?.name, outputs]);
     if (text !== this.shown.text) this.shown = { text, sinceUs: comparison.atUs };
-    return problem !== undefined && problem.name !== "unresponsive" && comparison.atUs - this.shown.sinceUs >= agreementUs;
+    const stuckUs = Math.max(agreementUs, this.context.stuckUs ?? 0);
+    return problem !== undefined && problem.name !== "unresponsive" && comparison.atUs - this.shown.sinceUs >= stuckUs;
   }
 
   /** Those that are meant to run after the heal. */

@@ -29,6 +29,7 @@ function contextOf({ workload, scenario, protocol }: Setup, run: DrivenRun, opti
     timeoutUs: Math.ceil(policy.timeoutMs * 1_000),
     mayEndEarly: options.skipsWatch === true,
     endsAtAgreement: options.endsAtAgreement === true,
+    stuckUs: options.stuckUs ?? 0,
     skipsReopening: options.skipsReopening === true,
     // The events of a protocol cost little, and a scenario that asks for a longer settle time gets all of it.
     limitsBusyReplicas: (protocol.world?.nodeKind ?? "handlers") !== "handlers" && settleUs <= usualSettleUs,

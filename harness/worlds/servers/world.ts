@@ -137,6 +137,8 @@ export interface ServerOptions {
   readonly skipsReopening?: boolean;
   /** See `DriverContext`. */
   readonly endsAtAgreement?: boolean;
+  /** See `DriverContext`. */
+  readonly stuckUs?: number;
   /** A run with this digest has violated liveness although it had its control run, so its repetition needs none. */
   readonly confirmedDigest?: string | undefined;
   /** Called before a run with `reuses` begins for the second time. */

@@ -162,6 +162,10 @@ export class Search implements Best {
   skipsWatch: boolean;
   /** Whether candidates end as soon as their replicas agree. That is so if the original run fails before then, until the last check. */
   endsAtAgreement: boolean;
+  /** How long the replicas of a candidate must at least show one wrong state before it ends, in µs: see early-ends.ts. */
+  stuckUs = 0;
+  /** The candidates that have been the best one, in order. */
+  readonly accepted: Candidate[] = [];
   /** Whether a candidate must pass if its crashes lose no write. That keeps the search from ending at another bug, beside an idle loss. */
   needsLoss = false;
   /**
@@ -253,6 +257,7 @@ export class Search implements Best {
     } else if (without?.verdict !== "valid") this.right = undefined;
     this.candidate = candidate;
     this.found = run;
+    this.accepted.push(candidate);
     const { patience } = this;
     if (patience !== undefined && partsOf(candidate) < patience.parts) {
       patience.parts = partsOf(candidate);
@@ -307,8 +312,7 @@ export class Search implements Best {
   private attempt(candidate: Candidate, max: number): Run {
     const { repeats } = this.prepared.world;
     if (!repeats && this.found === undefined) return this.first;
-    const { skipsWatch, endsAtAgreement } = this;
-    let options: RunOptions = { plan: candidate.plan, budgets: this.budgets(max), reuses: "run", skipsWatch, endsAtAgreement };
+    let options: RunOptions = { plan: candidate.plan, budgets: this.budgets(max), reuses: "run", ...this.ending };
     if (this.countsTime && this.found === undefined)
       options = { ...options, ...bareTrace, onRecording: ({ trace }) => this.keepTrace(candidate, trace) };
     for (let left = repeats ? 1 : tries; ; ) {
@@ -318,6 +322,20 @@ export class Search implements Best {
       this.watch.judged?.(run);
       if (--left === 0 || this.over || sameFailure(run.violation, this.first.violation)) return run;
     }
+  }
+
+  /** How early the run of a candidate may end. */
+  get ending(): Pick<RunOptions, "skipsWatch" | "endsAtAgreement" | "stuckUs"> {
+    return { skipsWatch: this.skipsWatch, endsAtAgreement: this.endsAtAgreement, stuckUs: this.stuckUs };
+  }
+
+  /** Goes back to an earlier candidate, from which all phases may be run again. */
+  restartFrom(place: ShrinkCheckpoint): void {
+    this.place = place;
+    this.patient = false;
+    this.smallest = { operations: Number.POSITIVE_INFINITY, faults: Number.POSITIVE_INFINITY };
+    this.tried.clear();
+    this.forgetRejected();
   }
 
   /** Runs the original candidate, and returns whether it fails again. */
@@ -454,8 +472,8 @@ export class Search implements Best {
     if (this.traced?.candidate === this.best) return this.traced.trace;
     this.runs++;
     this.work += (this.countsTime ? this.run.activity?.workUs : this.run.excessWork) ?? 0;
-    const { best, skipsWatch, endsAtAgreement } = this;
-    const options = { ...bareTrace, plan: best.plan, skipsWatch, endsAtAgreement };
+    const { best } = this;
+    const options = { ...bareTrace, plan: best.plan, ...this.ending };
     const { trace } = record(preparedFor(this.prepared, best), best.networkSeed, options);
     if (this.countsTime) this.keepTrace(best, trace);
     return trace;

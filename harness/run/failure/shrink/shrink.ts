@@ -19,6 +19,7 @@ import type { Run } from "../../run.ts";
 import { rootSeed, scenarioOfSeed } from "../../seeds.ts";
 import { runOnce, watchingRuns } from "../../simulate.ts";
 import { minimiseAlert } from "./alerts.ts";
+import { waitLonger } from "./early-ends.ts";
 import { minimise } from "./passes.ts";
 import { type Candidate, preparedFor, Search, type ShrinkCheckpoint, sameFailure, sameKind, type Watch } from "./search.ts";
 import { minimiseStaged, stagedBudget } from "./staged.ts";
@@ -132,17 +133,18 @@ export function shrink(
   const search = openSearch(prepared, catalogue, seed, first, isStaged ? Math.min(max, stagedBudget) : max, watch, server);
   const isResumed = server.from !== undefined;
   const before = sizes(search.original.scenario, search.original.plan, isResumed ? first : search.run);
-  watchingRuns({ beat: watch.beat }, () =>
-    first.violation?.check === alertsCheck
-      ? minimiseAlert(search)
-      : isStaged
-        ? minimiseStaged(search)
-        : minimise(search, isResumed),
-  );
+  const { endsAtAgreement } = search;
+  const reduce = (): Run => {
+    if (first.violation?.check === alertsCheck) minimiseAlert(search);
+    else if (isStaged) minimiseStaged(search);
+    else minimise(search, isResumed);
+    if (!search.skipsWatch) return search.run;
+    const full = runOnce(preparedFor(prepared, search.best), search.best.networkSeed, { reuses: "run" });
+    search.endsAtAgreement = endsAtAgreement;
+    return sameFailure(full.violation, search.run.violation) || !waitLonger(search, full) ? full : reduce();
+  };
+  const run = watchingRuns({ beat: watch.beat }, reduce);
   const { best } = search;
-  const inFull = (): Run =>
-    runOnce(preparedFor(prepared, best), best.networkSeed, { reuses: "run", ...(watch.beat && { beat: watch.beat }) });
-  const run = search.skipsWatch ? inFull() : search.run;
   // Something else has happened while its servers were watched, and would become the story.
   if (!sameFailure(run.violation, search.run.violation))
     return shrink(prepared, catalogue, seed, first, budget, watch, { ...server, from: undefined, runsInFull: true });
