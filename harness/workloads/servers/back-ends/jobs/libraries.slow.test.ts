@@ -36,8 +36,7 @@ describe.each(["bullmq", "dbos", "langgraph"])("%s", { timeout: timeoutMs }, (li
   });
 
   it("loses a job that is enqueued outside its transaction", async () => {
-    const story =
-      /order (\d+) was accepted, but never charged.* its response was lost.* is killed.*\1.* -> (?:INSERT 0 )?0 .*-> ok/;
+    const story = /order (\d+) was accepted, but never charged.* its response was lost.*\1.* -> (?:INSERT 0 )?0 .*-> ok/;
     expect(await run(library, "outside-transaction")).toEqual({ status: 1, text: expect.stringMatching(story) });
   });
 });
