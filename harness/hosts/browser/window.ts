@@ -1,13 +1,14 @@
 /** The global object of one load of a page. What it does not define, such as `Array` or `URL`, it shares with Node.js. */
 
 import { nodeHostKey } from "../common/node-host.ts";
+import { defineHandlers } from "../nodejs/events.ts";
 import { publish } from "../nodejs/globals.ts";
 import { emptyModule, pageEnv } from "../nodejs/modules/browser.ts";
 import type { Rebind } from "../nodejs/modules/code.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
 import { delayBlobReads } from "./apis/blobs.ts";
 import { createBroadcastChannel } from "./apis/broadcast.ts";
-import { createEventTarget, defineHandlers, dispatch, eventClasses, hasListener, PageTarget, setParent } from "./apis/events.ts";
+import { createEventTarget, dispatch, eventClasses, hasListener, PageTarget, setParent } from "./apis/events.ts";
 import { lockClasses } from "./apis/locks.ts";
 import { createMessaging } from "./apis/ports.ts";
 import { createDocument, createLocation, createNavigator, type PageDocument } from "./apis/surroundings.ts";
@@ -18,7 +19,7 @@ import { ProfileDatabases } from "./indexeddb/databases.ts";
 import { MissingApis } from "./missing-apis.ts";
 import { createEventSource } from "./network/event-source.ts";
 import { createFetch } from "./network/fetch.ts";
-import { type ClientClass, createWebSocket } from "./network/websocket.ts";
+import { createWebSocket } from "./network/websocket.ts";
 import { handleErrors } from "./page-errors.ts";
 import type { PageLoad } from "./page-load.ts";
 import { isStandard } from "./standard-names.ts";
@@ -137,8 +138,8 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
   const target = new Window();
   Object.defineProperty(target, nodeHostKey, { value: load.app.nodeHost });
   const window = asGlobalObject(target, node, missing, bindings);
-  const { fetch, Request, sendBeacon } = createFetch(load, node.builtin);
-  const { WebSocket, closeAll } = createWebSocket(load, ofNode["WebSocket"] as ClientClass);
+  const { fetch, Request, sendBeacon } = createFetch(load, node.builtin, window);
+  const { WebSocket, closeAll } = createWebSocket(load, node.builtin);
   const location = createLocation(load, missing, reload);
   const document = createDocument(load, missing, window, location);
   const { addEventListener, removeEventListener, dispatchEvent } = PageTarget.prototype;

@@ -14,8 +14,8 @@ import { makeProcess } from "./builtins/process.ts";
 import { makeTimers } from "./builtins/timers.ts";
 import { makeWebSocket } from "./builtins/websocket.ts";
 import { publishing } from "./fetch/channels.ts";
-import { makeEncryption } from "./fetch/encryption.ts";
 import { makeFetch } from "./fetch/fetch.ts";
+import { createSender } from "./fetch/pool.ts";
 import { hasGlobal, publish } from "./globals.ts";
 import type { Rebind } from "./modules/code.ts";
 import type { Runtime } from "./modules/loader.ts";
@@ -98,7 +98,7 @@ export function makeScope(
     AbortSignal: signals,
     WeakRef: StrongRef,
     FinalizationRegistry: SilentRegistry,
-    WebSocket: makeWebSocket(builtin),
+    WebSocket: makeWebSocket(proc, builtin),
     BroadcastChannel: makeBroadcastChannel(timers.setImmediate, proc.handles),
     MessageChannel: makeMessageChannel(timers.setImmediate),
   };
@@ -152,5 +152,5 @@ type Modules = ReturnType<typeof makeModules>;
 
 function fetchOf(proc: AppProcess, http: Modules["http"], builtin: Modules["builtin"]): ReturnType<typeof makeFetch> {
   const channels = (): never => builtin("diagnostics_channel") as never;
-  return makeFetch(http, proc.host.isClient, (send) => publishing(send, channels), makeEncryption(proc, builtin));
+  return makeFetch(publishing(createSender(proc, http, builtin), channels), proc.host.isClient ? () => http().agent : undefined);
 }

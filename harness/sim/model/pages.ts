@@ -34,6 +34,7 @@ export type PageFact =
   | "page-unload"
   | "page-visibility"
   | "page-network"
+  | "request-resend"
   | "storage-read"
   | "storage-abort"
   | "storage-loss"

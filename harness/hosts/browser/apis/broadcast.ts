@@ -3,9 +3,10 @@
 import { inspect } from "node:util";
 import { cloneContent } from "../../../sim/model/contents.ts";
 import { shortened } from "../../../text/data.ts";
+import { defineHandlers } from "../../nodejs/events.ts";
 import { clone } from "../clone.ts";
 import type { PageLoad } from "../page-load.ts";
-import { defineHandlers, dispatch, eventClasses, PageTarget } from "./events.ts";
+import { dispatch, eventClasses, PageTarget } from "./events.ts";
 
 interface OpenChannel {
   readonly name: string;

@@ -1,23 +1,9 @@
-/** A page's event targets, attributes such as `onmessage`, and the classes of events that Node.js lacks or has only in some versions. */
+/** A page's event targets, and the classes of events that Node.js lacks or has only in some versions. */
 
 import { drain } from "../../../sim/tasks/drain.ts";
 import { currentProcess } from "../../nodejs/app-process.ts";
+import { eventClass } from "../../nodejs/events.ts";
 import { Listeners, type PathEntry, propagate, toEvent } from "./listeners.ts";
-
-type EventClass = new (type: string, init?: Readonly<Record<string, unknown>>) => Event;
-
-/** `defaults`: the fields that its events have. */
-function eventClass(name: string, defaults: Readonly<Record<string, unknown>>): EventClass {
-  const fields = Object.entries(defaults);
-  const type = class extends Event {
-    constructor(type: string, init: Readonly<Record<string, unknown>> = {}) {
-      super(type, init);
-      for (const [field, value] of fields) Reflect.set(this, field, init[field] === undefined ? value : init[field]);
-    }
-  };
-  Object.defineProperty(type.prototype, Symbol.toStringTag, { value: name });
-  return Object.defineProperty(type, "name", { value: name });
-}
 
 export const eventClasses = {
   BeforeUnloadEvent: eventClass("BeforeUnloadEvent", {}),
@@ -119,35 +105,4 @@ export function dispatch(clock: { now(): number }, target: EventTarget, event: E
 /** Like `dispatch`, while code of the page may be on the stack. No microtask runs meanwhile. */
 export function dispatchInScript(clock: { now(): number }, target: EventTarget, event: Event): boolean {
   return notify(target, event, { isTrusted: true, timeStamp: clock.now() }, false);
-}
-
-type Handler = (...args: unknown[]) => unknown;
-
-const handlers = new WeakMap<object, Map<string, Handler | null>>();
-
-/** Gives the instances of a class attributes such as `onmessage`. `call` invokes a handler. */
-export function defineHandlers(
-  type: { readonly prototype: EventTarget },
-  names: readonly string[],
-  call = (handler: Handler, target: EventTarget, event: Event): unknown => handler.call(target, event),
-): void {
-  for (const name of names) {
-    Object.defineProperty(type.prototype, `on${name}`, {
-      configurable: true,
-      get(this: EventTarget) {
-        return handlers.get(this)?.get(name) ?? null;
-      },
-      set(this: EventTarget, value: unknown) {
-        const own = handlers.get(this) ?? new Map<string, Handler | null>();
-        handlers.set(this, own);
-        if (!own.has(name) && typeof value !== "function") return;
-        if (!own.has(name))
-          this.addEventListener(name, (event) => {
-            const handler = own.get(name);
-            if (handler) call(handler, this, event);
-          });
-        own.set(name, typeof value === "function" ? (value as Handler) : null);
-      },
-    });
-  }
 }

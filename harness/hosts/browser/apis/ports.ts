@@ -1,7 +1,8 @@
 /** MessageChannel and `window.postMessage`, which connect two parts of one page. */
 
+import { defineHandlers } from "../../nodejs/events.ts";
 import type { PageLoad } from "../page-load.ts";
-import { defineHandlers, dispatch, eventClasses, PageTarget } from "./events.ts";
+import { dispatch, eventClasses, PageTarget } from "./events.ts";
 
 interface Message {
   readonly data: unknown;

@@ -1,10 +1,12 @@
 /** `document`, `location` and `navigator`, as far as they do not need a DOM. */
 
 import { endRun } from "../../nodejs/builtins/refused.ts";
+import { defineHandlers } from "../../nodejs/events.ts";
 import type { MissingApis } from "../missing-apis.ts";
-import { type PageRequests, userAgent } from "../network/fetch.ts";
+import type { PageRequests } from "../network/fetch.ts";
+import { userAgent } from "../network/policy.ts";
 import type { PageLoad } from "../page-load.ts";
-import { defineHandlers, PageTarget } from "./events.ts";
+import { PageTarget } from "./events.ts";
 import { createLocks } from "./locks.ts";
 
 const quotaBytes = 10 * 1024 ** 3;

@@ -1,7 +1,8 @@
 /** EventSource, as the HTML standard defines it, on the page's `fetch`. */
 
 import { createParser } from "eventsource-parser";
-import { defineHandlers, dispatch, eventClasses, PageTarget } from "../apis/events.ts";
+import { defineHandlers } from "../../nodejs/events.ts";
+import { dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { PageFetch } from "./fetch.ts";
 
@@ -62,7 +63,7 @@ class PageEventSource extends PageTarget {
   /** Resolves when the stream has ended, or to false if the response is no stream. */
   async #read(): Promise<boolean> {
     const resumes = this.#lastEventId !== "" && { "last-event-id": Buffer.from(this.#lastEventId).toString("latin1") };
-    const response = await this.#fetch(this.url, {
+    const response = await this.#fetch.call(undefined, this.url, {
       headers: { accept: "text/event-stream", "cache-control": "no-cache", ...resumes },
       credentials: this.withCredentials ? "include" : "same-origin",
       signal: this.#request.signal,

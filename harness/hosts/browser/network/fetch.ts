@@ -1,105 +1,21 @@
-/** A page's `fetch`: that of Node.js with relative URLs, the profile's cookies, a browser's errors, and going offline. There is no CORS. */
+/** A page's `fetch`, `Request` and `sendBeacon`. There is no CORS. */
 
-import type http from "node:http";
-import type { HttpModule } from "../../nodejs/builtins/http.ts";
 import { standingFor } from "../../nodejs/builtins/like.ts";
-import { fetchInFull, type Send } from "../../nodejs/fetch/dispatcher.ts";
-import { makeEncryption } from "../../nodejs/fetch/encryption.ts";
-import { exchange, type Flow, type Head, type Receiver } from "../../nodejs/fetch/exchange.ts";
+import { noteRequest } from "../../nodejs/diagnostics/request-lines.ts";
+import { realFetch } from "../../nodejs/fetch/dispatcher.ts";
+import { sizeOfBody } from "../../nodejs/network/body-size.ts";
 import { watchSignal } from "../aborts.ts";
-import type { PageLoad } from "../page-load.ts";
-import { sizeOfBody } from "./body-size.ts";
-import { sendDetached } from "./keepalive.ts";
-import { networkError, withBrowserErrors } from "./response.ts";
-
-export const userAgent = "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36";
-
-/** Node.js has other values and another order for these in each version, and a page cannot set them. */
-const usualFields = { "user-agent": userAgent, "accept-encoding": "gzip, deflate" };
-const browserFields = /^(?:cookie|origin|user-agent|accept-encoding|sec-.*)$/i;
+import { Body, BodyFeed, networkError } from "./body.ts";
+import { type Call, readCall } from "./call.ts";
+import { HttpClient } from "./http-client.ts";
+import { createResponse } from "./response.ts";
+import type { NetworkScope } from "./scope.ts";
+import { transfer } from "./transfer.ts";
 
 /** The Fetch standard's limit for the bodies of all unfinished requests of a page that have `keepalive`, in bytes. */
 const keepaliveQuota = 65_536;
-const redirectStatuses: readonly number[] = [301, 302, 303, 307, 308];
 
 export type PageFetch = (input: unknown, init?: RequestInit) => Promise<Response>;
-
-/** Returns the head without its Set-Cookie fields, which a page never sees, and the values of those. */
-function takeCookies(head: Head): readonly [Head, string[]] {
-  const { statusCode, statusMessage, rawHeaders: raw } = head;
-  const isCookie = (i: number): boolean => raw[i - (i % 2)]!.toLowerCase() === "set-cookie";
-  const cookies = raw.filter((_, i) => i % 2 === 1 && isCookie(i));
-  return [{ statusCode, statusMessage, rawHeaders: raw.filter((_, i) => !isCookie(i)) }, cookies];
-}
-
-/** Passes each step of a response on in a task of its own. `onOver` is called when no further one will come. */
-function inTasks(load: PageLoad, receiver: Receiver, onHead: (head: Head) => Head, onOver: () => void): Receiver {
-  const later = (step: () => void): void => load.post("network", step);
-  return {
-    head(head) {
-      const shown = onHead(head);
-      later(() => receiver.head(shown));
-    },
-    data: (chunk) => later(() => receiver.data(chunk)),
-    end() {
-      onOver();
-      later(() => receiver.end());
-    },
-    error(error) {
-      onOver();
-      later(() => receiver.error(error));
-    },
-  };
-}
-
-/** Returns the function that sends the requests of one call, with its redirects. */
-function createSender(load: PageLoad, builtin: (name: string) => unknown): (init: RequestInit) => Send {
-  const { app, profile } = load;
-  const encryption = makeEncryption(app, builtin);
-  const request = (module: string, options: object): http.ClientRequest => (builtin(module) as typeof http).request(options);
-  const client = {
-    request: (options: object) => request("http", options),
-    requestWith: (agent: unknown, [options]: readonly object[]) => request("https", { ...options, agent }),
-  } as HttpModule;
-  const open = new Set<Flow>();
-  const disconnected = (): Error => new Error("net::ERR_INTERNET_DISCONNECTED");
-  load.onNetwork.push(() => {
-    if (!load.isOnline) for (const flow of [...open]) flow.abort(disconnected());
-  });
-  return ({ credentials = "same-origin", keepalive }) =>
-    (outgoing, receive) => {
-      const { url, method } = outgoing;
-      if (!load.isOnline) {
-        const receiver = receive({ pause() {}, resume() {}, abort() {} });
-        load.post("network", () => receiver.error(disconnected()), 1 + load.hopMs());
-        return;
-      }
-      const isSameOrigin = url.origin === load.url.origin;
-      const usesCookies = credentials === "include" || (credentials === "same-origin" && isSameOrigin);
-      const cookie = usesCookies ? profile.cookies.textFor(url, app.host.now()) : "";
-      const own = Object.entries(outgoing.headers).filter(([name]) => !browserFields.test(name));
-      const headers = { ...Object.fromEntries(own), ...usualFields, ...(cookie !== "" && { cookie }) };
-      if (!isSameOrigin || (method !== "GET" && method !== "HEAD")) Object.assign(headers, { origin: load.url.origin });
-      const onHead = (head: Head): Head => {
-        const [shown, cookies] = takeCookies(head);
-        if (usesCookies) profile.cookies.add(url, cookies, app.host.now());
-        return shown;
-      };
-      const follow = (flow: Flow): Receiver => {
-        open.add(flow);
-        return inTasks(load, receive(flow), onHead, () => open.delete(flow));
-      };
-      const agent = encryption.agentFor(url);
-      if (keepalive === true && agent === undefined) sendDetached(load, { ...outgoing, headers }, follow);
-      else exchange(client, { ...outgoing, headers }, follow, agent);
-    };
-}
-
-/** With `redirect: "manual"`, a page learns only that there was a redirect. */
-function opaqueRedirect({ url, body }: Response): Response {
-  body?.cancel().catch(() => {});
-  return Object.defineProperties(Response.error(), { type: { value: "opaqueredirect" }, url: { value: url } });
-}
 
 export interface PageRequests {
   readonly fetch: PageFetch;
@@ -107,30 +23,51 @@ export interface PageRequests {
   sendBeacon(url: unknown, body?: RequestInit["body"]): boolean;
 }
 
-export function createFetch(load: PageLoad, builtin: (name: string) => unknown): PageRequests {
-  const senderFor = createSender(load, builtin);
-  const absolute = (input: unknown): URL | Request => (input instanceof Request ? input : new URL(String(input), load.url));
+/** Node.js resolves data: and blob: URLs without the network. Resolves to undefined for a network error. */
+async function fetchLocal(scope: NetworkScope, { url, method, headers, signal }: Call): Promise<Response | undefined> {
+  const isLocal = url.protocol === "data:" || url.protocol === "blob:";
+  const local = isLocal ? await realFetch(url, { method, headers }).catch(() => undefined) : undefined;
+  const feed = new BodyFeed(scope, signal);
+  const body = new Body(feed);
+  if (local !== undefined) feed.add(new Uint8Array(await local.arrayBuffer()));
+  feed.end(true);
+  await new Promise<void>((resolve) => scope.post("network", resolve));
+  signal?.throwIfAborted();
+  if (local === undefined) return undefined;
+  const head = { url: local.url, status: local.status, statusText: local.statusText, headers: Object.fromEntries(local.headers) };
+  return createResponse({ ...head, type: "basic", redirected: false }, body);
+}
+
+/** `global`: the only object besides none on which `fetch` may be called. */
+export function createFetch(scope: NetworkScope, builtin: (name: string) => unknown, global: object): PageRequests {
+  const client = new HttpClient(scope, builtin);
+  const absolute = (input: unknown): URL | Request => (input instanceof Request ? input : new URL(String(input), scope.url));
   let keepaliveBytes = 0;
-  const fetch: PageFetch = async (input, init) => {
-    const { credentials, keepalive, redirect, signal } = input instanceof Request ? input : ({} as RequestInit);
-    const options = { credentials, keepalive, redirect, ...init } as RequestInit;
-    const bytes = options.keepalive ? sizeOfBody(options.body) : 0;
+  async function fetch(this: unknown, input: unknown, init?: RequestInit): Promise<Response> {
+    // The built program is not in strict mode, so a plain call has the real global object as its receiver.
+    if (this != null && this !== global && this !== globalThis)
+      throw new TypeError("Failed to execute 'fetch' on 'Window': Illegal invocation");
+    const [given, unread] = readCall(absolute(input), init);
+    const bytes = given.keepalive ? sizeOfBody(init?.body) : 0;
     if (keepaliveBytes + bytes > keepaliveQuota) throw new TypeError("Failed to fetch");
     keepaliveBytes += bytes;
-    const onError = watchSignal(load.machine, init?.signal ?? signal);
+    const onError = watchSignal(scope.machine, given.signal);
+    noteRequest();
     try {
-      const response = await fetchInFull(absolute(input), init, senderFor(options));
-      return options.redirect === "manual" && redirectStatuses.includes(response.status)
-        ? opaqueRedirect(response)
-        : withBrowserErrors(response);
+      // Nothing is sent if the code that has called aborts at once.
+      const body = await unread?.arrayBuffer();
+      given.signal?.throwIfAborted();
+      const call = body === undefined ? given : { ...given, body: Buffer.from(body) };
+      const response = await (/^https?:$/.test(call.url.protocol) ? transfer(client, call) : fetchLocal(scope, call));
+      if (response === undefined) throw networkError();
+      return response;
     } catch (error) {
       onError(error);
-      // Libraries know a network error by Chromium's message.
-      throw error instanceof TypeError && error.message === "fetch failed" ? networkError("Failed to fetch") : error;
+      throw error;
     } finally {
       keepaliveBytes -= bytes;
     }
-  };
+  }
   const sendBeacon: PageRequests["sendBeacon"] = (url, body = null) => {
     if (keepaliveBytes + sizeOfBody(body) > keepaliveQuota) return false;
     fetch(url, { method: "POST", body, keepalive: true, credentials: "include" }).catch(() => {});

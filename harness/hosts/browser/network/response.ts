@@ -1,58 +1,106 @@
-/** A response of Node.js, with the errors that Chromium has for a connection that breaks during the body. Libraries know them by their messages. */
+/** The Response that a page's `fetch` returns. It reads its own body, because the streams of Node's class cost more than the whole request. */
 
-import { markError } from "../../nodejs/fault-errors.ts";
+import type { Body } from "./body.ts";
 
-/** A page learns nothing about the cause, so the error has none. */
-export function networkError(message: string): TypeError {
-  return markError(new TypeError(message), { what: "a request failed" });
+export interface ResponseHead {
+  readonly type: Response["type"];
+  readonly url: string;
+  readonly redirected: boolean;
+  readonly status: number;
+  readonly statusText: string;
+  readonly headers: Readonly<Record<string, string>>;
 }
 
-function rethrowAs(message: string): (error: unknown) => never {
-  return (error) => {
-    throw error instanceof TypeError && error.message === "terminated" ? networkError(message) : error;
-  };
+const decoder = new TextDecoder();
+
+function immutable(): never {
+  throw new TypeError("Failed to execute a method of 'Headers': Headers are immutable");
 }
 
-/** It leaves `source` unlocked until the first read, because a page may test `body` and then call `json()`. */
-function withNetworkError(source: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
-  let reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
-  return new ReadableStream({
-    type: "bytes",
-    async pull(controller) {
-      reader ??= source.getReader();
-      const { done, value } = await reader.read().catch(rethrowAs("network error"));
-      if (!done) return controller.enqueue(value as Uint8Array<ArrayBuffer>);
-      controller.close();
-      controller.byobRequest?.respond(0);
-    },
-    cancel: (reason) => (reader ?? source).cancel(reason),
-  });
+const refused = { value: immutable, writable: true, configurable: true };
+
+/** Node's types declare the members as properties, which a subclass could not define as methods. */
+const Base: new () => object = Response;
+
+class PageResponse extends Base {
+  readonly #head: ResponseHead;
+  readonly #body: Body | undefined;
+  #headers: Headers | undefined;
+
+  constructor(head: ResponseHead, body: Body | undefined) {
+    super();
+    this.#head = head;
+    this.#body = body;
+  }
+
+  get type(): string {
+    return this.#head.type;
+  }
+  get url(): string {
+    return this.#head.url;
+  }
+  get redirected(): boolean {
+    return this.#head.redirected;
+  }
+  get status(): number {
+    return this.#head.status;
+  }
+  get ok(): boolean {
+    return this.status >= 200 && this.status < 300;
+  }
+  get statusText(): string {
+    return this.#head.statusText;
+  }
+  get headers(): Headers {
+    this.#headers ??= Object.defineProperties(new Headers(Object.entries(this.#head.headers).filter(isVisible)), {
+      append: refused,
+      set: refused,
+      delete: refused,
+    });
+    return this.#headers;
+  }
+  get body(): ReadableStream | null {
+    return this.#body?.stream ?? null;
+  }
+  get bodyUsed(): boolean {
+    return this.#body?.isUsed === true;
+  }
+
+  clone(): PageResponse {
+    if (this.#body?.isUnusable) throw new TypeError("Failed to execute 'clone' on 'Response': Response body is already used");
+    return new PageResponse(this.#head, this.#body?.clone());
+  }
+
+  async arrayBuffer(): Promise<ArrayBuffer> {
+    return new Uint8Array(await this.#read("arrayBuffer")).buffer;
+  }
+  async bytes(): Promise<Uint8Array> {
+    return new Uint8Array(await this.#read("bytes"));
+  }
+  async text(): Promise<string> {
+    return decoder.decode(await this.#read("text"));
+  }
+  async json(): Promise<unknown> {
+    return JSON.parse(decoder.decode(await this.#read("json")));
+  }
+  async blob(): Promise<Blob> {
+    return new Response(await this.#read("blob"), { headers: this.headers }).blob();
+  }
+  async formData(): Promise<FormData> {
+    return new Response(await this.#read("formData"), { headers: this.headers }).formData();
+  }
+
+  #read(method: string): Promise<Buffer> | Buffer {
+    if (this.#body?.isUnusable) throw new TypeError(`Failed to execute '${method}' on 'Response': body stream already read`);
+    return this.#body?.collect() ?? Buffer.alloc(0);
+  }
 }
 
-const streams = new WeakMap<object, ReadableStream>();
+Reflect.deleteProperty(PageResponse.prototype, "constructor");
 
-const prototype: object = Object.create(Response.prototype, {
-  body: {
-    get(this: Response) {
-      const source = Reflect.get(Response.prototype, "body", this) as ReadableStream<Uint8Array> | null;
-      if (source !== null && !streams.has(source)) streams.set(source, withNetworkError(source));
-      return source && streams.get(source);
-    },
-  },
-});
+/** A page never sees the cookies that a response sets. */
+const isVisible = ([name]: readonly [string, string]): boolean => name !== "set-cookie";
 
-for (const name of ["arrayBuffer", "blob", "bytes", "formData", "json", "text"]) {
-  const read = Reflect.get(Response.prototype, name) as ((this: Response) => Promise<unknown>) | undefined;
-  if (read === undefined) continue;
-  Reflect.set(prototype, name, function (this: Response) {
-    return read.call(this).catch(rethrowAs("Failed to fetch"));
-  });
-}
-
-Reflect.set(prototype, "clone", function (this: Response) {
-  return withBrowserErrors(Response.prototype.clone.call(this));
-});
-
-export function withBrowserErrors(response: Response): Response {
-  return Object.setPrototypeOf(response, prototype) as Response;
+export function createResponse(head: ResponseHead, body?: Body): Response {
+  return new PageResponse(head, body) as unknown as Response;
 }

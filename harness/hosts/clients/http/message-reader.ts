@@ -8,7 +8,10 @@ export interface HttpMessage {
   readonly url: string;
   /** It is 0 in a request. */
   readonly status: number;
+  readonly statusText: string;
   readonly isVersion10: boolean;
+  /** Whether its connection may carry a further message. */
+  readonly keepsAlive: boolean;
   /** The names are in lower case. Repeated fields are joined by commas. */
   readonly headers: Readonly<Record<string, string>>;
   /** These are the Set-Cookie fields. Their dates have commas, so `headers` cannot keep them apart. */
@@ -30,7 +33,15 @@ export class MessageReader {
     Object.assign(HTTPParser, { encoding: "latin1", maxHeaderSize: 262_144 });
     this.parser = new HTTPParser(type);
     // With these setters, the parser accepts any method, and passes its name.
-    this.parser.onHeadersComplete = ({ method = "", url = "", statusCode: status = 0, versionMinor, headers: fields }) => {
+    this.parser.onHeadersComplete = (info) => {
+      const {
+        method = "",
+        url = "",
+        statusCode: status = 0,
+        statusMessage: statusText = "",
+        versionMinor,
+        headers: fields,
+      } = info;
       const headers: Record<string, string> = Object.create(null);
       const setCookies: string[] = [];
       for (let i = 0; i < fields.length; i += 2) {
@@ -39,8 +50,8 @@ export class MessageReader {
         headers[name] = name in headers ? `${headers[name]}, ${value}` : value;
       }
       const isInterim = status >= 100 && status < 200;
-      const message = { method: String(method), url, status, isVersion10: versionMinor === 0, headers, setCookies, body: [] };
-      this.message = isInterim ? undefined : message;
+      const firstLine = { method: String(method), url, status, statusText, isVersion10: versionMinor === 0 };
+      this.message = isInterim ? undefined : { ...firstLine, keepsAlive: info.shouldKeepAlive, headers, setCookies, body: [] };
       const hasNoBody = isForHead || isInterim || status === 204 || status === 304;
       return Number(hasNoBody);
     };

@@ -20,6 +20,7 @@ export interface HttpModule {
   readonly module: Record<string, unknown>;
   /** The global agent that the process began with. */
   readonly agent: http.Agent;
+  newAgent(options: http.AgentOptions): http.Agent;
   request(...args: unknown[]): http.ClientRequest;
   /** Like `request`, with another agent as the default. */
   requestWith(agent: unknown, args: readonly unknown[]): http.ClientRequest;
@@ -290,5 +291,6 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
     ClientRequest: () => callable(requests.own()),
   });
   modules.set(proc, module);
-  return { module, agent: globalAgent, request, requestWith: (agent, args) => request(...readRequest(agent, args)) };
+  const newAgent = (options: http.AgentOptions): http.Agent => new Agent(options);
+  return { module, agent: globalAgent, newAgent, request, requestWith: (agent, args) => request(...readRequest(agent, args)) };
 }

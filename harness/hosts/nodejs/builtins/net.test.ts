@@ -37,26 +37,6 @@ const cut = (cluster: Cluster, both = true): void => {
   if (both) cluster.cut("cut", { from: "client", to: "server" });
 };
 
-it("gives up a WebSocket handshake without a response after five minutes, as Node.js does", async () => {
-  const silent: Main = ({ require }) =>
-    void require<typeof net>("node:net")
-      .createServer((socket) => socket.resume())
-      .listen(port);
-  const client: Main = ({ WebSocket, console }) => {
-    new WebSocket(`ws://server:${port}`).onclose = ({ code }) => console.log(`close ${code}`);
-  };
-  const { printed } = await host({ server: silent, client }, 310_000);
-  expect(printed("client")).toEqual([expect.stringMatching(/^3000\d\d close 1006$/)]);
-});
-
-it("keeps the frames of the global WebSocket apart from those of a program's own package ws", async () => {
-  const client: Main = ({ WebSocket, console }) => {
-    new WebSocket("ws://server:99").onclose = () => console.log(new Error().stack.split("\n")[2]);
-  };
-  const { lines } = await host({ server: echo, client }, 1_000);
-  expect(lines("client")).toEqual([expect.stringMatching(/\(seedquake:ws\/event-target\.js:\d+:\d+\)$/)]);
-});
-
 describe("a socket", () => {
   it("is refused where no program listens", async () => {
     const { printed } = await host({ server: echo, client: talker("server", 99) }, 1_000);

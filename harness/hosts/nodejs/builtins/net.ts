@@ -5,16 +5,15 @@
 
 import net from "node:net";
 import { Duplex } from "node:stream";
-import { isLoopback, isOfService, roleFor } from "../../common/hosts.ts";
 import { systemErrors } from "../../machine/linux-numbers.ts";
 import type { SocketEnd } from "../../machine/network/connection.ts";
 import type { Connection } from "../../machine/network/tcp.ts";
+import type { Timeouts } from "../../machine/network/timeouts.ts";
 import { isMutated } from "../acts.ts";
-import { checkServer } from "../add-ons/servers.ts";
 import { type AppProcess, currentProcess, type Tap } from "../app-process.ts";
-import { notice } from "../diagnostics/notices.ts";
 import { noteFailure, noteOpener } from "../diagnostics/socket-errors.ts";
 import { countWrite } from "../diagnostics/write-limits.ts";
+import { findRoute } from "../network/route.ts";
 import { asRequest } from "../request-context.ts";
 import { checkDuration, checkFunction, checkSignal, withCode } from "./arguments.ts";
 import { callable, like, ownOnDemand, standingFor, withLazy } from "./like.ts";
@@ -57,7 +56,11 @@ function unreachableHost(address: string, port: number): Error {
   return Object.assign(new Error(`connect EHOSTUNREACH ${address}:${port}`), fields);
 }
 
+/** An option of `connect` that only the simulation's own clients have. It stands for the socket options that Node.js cannot set. */
+export const kernelTimeouts = Symbol("timeouts");
+
 interface Options {
+  readonly [kernelTimeouts]?: Timeouts;
   readonly host?: string;
   readonly port?: number | string;
   readonly path?: string | null;
@@ -191,16 +194,10 @@ export class Socket extends Duplex {
     this.connecting = true;
     noteOpener(this);
     Object.defineProperty(this, "hostName", { value: name, configurable: true });
-    checkServer(this[owner], name, port);
     if (options.timeout) this.setTimeout(options.timeout);
-    const destination = this[owner].host.route(name, port);
+    const destination = findRoute(this[owner], name, port);
     if (destination === undefined) {
       const isReleased = this[owner].host.isReleased?.(name) === true;
-      if (!isReleased && this[owner].host.resolve(name) === undefined)
-        notice(
-          "possible-cause",
-          `there is no host "${name}" in the simulated network; use the name of a node, or add a role such as ${roleFor(name, port)}`,
-        );
       this[owner].soon(() => {
         const error = isReleased ? unreachableHost(name, port) : unknownHost(name);
         if (isReleased) this[owner].failures?.onFailure({ what: "an address had become unreachable" }, error);
@@ -212,11 +209,6 @@ export class Socket extends Duplex {
       return this;
     }
     const peer = destination.node;
-    if (peer === this[owner].host.id && isOfService(port) && !this[owner].host.tcp.listens(port) && isLoopback(name))
-      notice(
-        "possible-cause",
-        `nothing listens at ${name}:${port}, because each role runs on its own machine; use the name of a node, or add a role such as ${roleFor(name, port)}`,
-      );
     const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : destination.address;
     this.remotePort = port;
     const end: SocketEnd = {
@@ -237,6 +229,7 @@ export class Socket extends Duplex {
     };
     const connection = this[owner].host.tcp.connect(peer, destination.port, end, undefined, destination);
     this.connection = connection;
+    connection.timeouts = options[kernelTimeouts] ?? connection.timeouts;
     this[owner].failures?.onOpen(this, peer, false);
     this.tap = this[owner].host.instruments?.tap(this[owner], connection);
     this[owner].handles.add(this.keepsAlive);

@@ -2,8 +2,11 @@
 
 import type { Agent, IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
+import type { EventLoop, Task } from "../../machine/loop.ts";
 import { currentProcess } from "../app-process.ts";
 import type { HttpModule } from "../builtins/http.ts";
+import { timeoutError } from "../network/connect.ts";
+import { nodePolicy } from "../network/policy.ts";
 
 export interface Outgoing {
   readonly url: URL;
@@ -47,22 +50,29 @@ function asInFetch(error: NodeJS.ErrnoException): Error {
   return error.code === "ECONNRESET" && error.syscall === undefined ? otherSideClosed() : error;
 }
 
-/** Sends the request. `receive` is called at once, and returns who gets the response. `agent`: for an encrypted connection. */
+export interface Route {
+  readonly http: HttpModule;
+  readonly agent: Agent;
+  /** For the timeouts of the response. Without it, there are none. */
+  readonly loop?: EventLoop;
+}
+
+/** Sends the request. `receive` is called at once, and returns who gets the response. */
 export function exchange(
-  http: HttpModule,
+  { http, agent, loop }: Route,
   { url, method, headers, body }: Outgoing,
   receive: (flow: Flow) => Receiver,
-  agent?: Agent,
 ): void {
   const defaultPort = url.protocol === "https:" ? 443 : 80;
   const path = url.pathname + url.search;
-  const options = { host: url.hostname, port: url.port || defaultPort, defaultPort, path, method, headers };
-  const request = agent === undefined ? http.request(options) : http.requestWith(agent, [options]);
+  const request = http.request({ host: url.hostname, port: url.port || defaultPort, defaultPort, path, method, headers, agent });
   let response: IncomingMessage | undefined;
   let receiver: Receiver | undefined;
+  let timer: Task | undefined;
   const over = (): Receiver | undefined => {
     const last = receiver;
     receiver = undefined;
+    timer?.cancel();
     return last;
   };
   const fail = (error: Error): void => over()?.error(asInFetch(error));
@@ -70,7 +80,17 @@ export function exchange(
     over()?.error(reason);
     request.destroy(reason);
   };
+  const restartTimer = (): void => {
+    timer?.cancel();
+    if (receiver !== undefined) timer = loop?.after(nodePolicy.responseMs, onSilence).unref();
+  };
+  // The server is not late while the program has more to send, or does not read.
+  const onSilence = (): void => {
+    if (response?.isPaused() ?? !(request.writableEnded || request.writableNeedDrain)) restartTimer();
+    else abort(timeoutError(response === undefined ? "Headers" : "Body"));
+  };
   receiver = receive({ pause: () => response?.pause(), resume: () => response?.resume(), abort });
+  restartTimer();
   request.on("error", fail);
   request.on("upgrade", (_, socket) => {
     socket.destroy();
@@ -78,8 +98,12 @@ export function exchange(
   });
   request.on("response", (reply) => {
     response = reply;
+    restartTimer();
     receiver?.head(reply);
-    reply.on("data", (chunk: Buffer) => receiver?.data(chunk));
+    reply.on("data", (chunk: Buffer) => {
+      restartTimer();
+      receiver?.data(chunk);
+    });
     reply.on("end", () => over()?.end());
     reply.on("error", fail);
   });
@@ -88,5 +112,6 @@ export function exchange(
   else
     Readable.from(body as AsyncIterable<Uint8Array>)
       .on("error", abort)
+      .on("end", restartTimer)
       .pipe(request);
 }

@@ -10,6 +10,7 @@ import { beforeAll, expect, test } from "vitest";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import type { HttpModule } from "../builtins/http.ts";
 import { type Around, host } from "../testing/hosted.ts";
+import { exchange } from "./exchange.ts";
 import { makeFetch } from "./fetch.ts";
 import { learnUsualHeaders, plainRequest } from "./plain-request.ts";
 
@@ -45,7 +46,8 @@ async function play(isClient: boolean, responses: readonly ScriptedResponse[], u
   const client = async (around: Around): Promise<void> => {
     around.setTimeout(() => {}, 60_000);
     const { request, globalAgent } = around.require<typeof Http>("node:http");
-    const fetch = makeFetch(() => ({ request, agent: globalAgent }) as unknown as HttpModule, isClient);
+    const route = { http: { request } as unknown as HttpModule, agent: globalAgent };
+    const fetch = makeFetch((outgoing, receive) => exchange(route, outgoing, receive), isClient ? () => globalAgent : undefined);
     // The second time shows what has become of the connection.
     for (const _ of [1, 2]) around.console.log(JSON.stringify(await use(fetch, around).catch(describe)));
   };

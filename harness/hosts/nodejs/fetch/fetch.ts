@@ -7,28 +7,30 @@
 import { setMaxListeners } from "node:events";
 import type { Agent } from "node:http";
 import { getDefaultHighWaterMark } from "node:stream";
-import type { HttpModule } from "../builtins/http.ts";
+import { currentProcess } from "../app-process.ts";
 import { noteRequest } from "../diagnostics/request-lines.ts";
+import { isEncrypted } from "../network/connect.ts";
 import { sendDirectly } from "./direct.ts";
 import { fetchInFull, realFetch, type Send } from "./dispatcher.ts";
-import type { Encryption } from "./encryption.ts";
-import { exchange, type Flow, type Head, headerOf, type Receiver } from "./exchange.ts";
+import { type Flow, type Head, headerOf, type Receiver } from "./exchange.ts";
 import { type PlainRequest, plainRequest } from "./plain-request.ts";
 import { wholeResponse } from "./whole-response.ts";
 
-export function makeFetch(
-  http: () => HttpModule,
-  isClient: boolean,
-  wrap = (send: Send) => send,
-  encryption?: Encryption,
-): typeof fetch {
-  const send = wrap((outgoing, receive) => exchange(http(), outgoing, receive, encryption?.agentFor(outgoing.url)));
+/** `plainAgent`: given for a client, whose plain requests use its connections. */
+export function makeFetch(send: Send, plainAgent?: () => Agent): typeof fetch {
   return function simulated(input, init) {
     noteRequest();
-    if (encryption?.needsOwnDispatcher(input, init)) return realFetch(input, init);
-    const plain = isClient ? plainRequest(input, init) : undefined;
-    return plain === undefined ? fetchInFull(input, init, send) : fetchPlain(plain, http().agent, send);
+    if (needsOwnDispatcher(input, init)) return realFetch(input, init);
+    const plain = plainAgent && plainRequest(input, init);
+    return plain === undefined ? fetchInFull(input, init, send) : fetchPlain(plain, plainAgent!(), send);
   };
+}
+
+/** Whether the call is encrypted and has a `dispatcher`, which is how a program gives `fetch` its certificates. */
+function needsOwnDispatcher(input: string | URL | Request, init: RequestInit | undefined): boolean {
+  if (init?.dispatcher === undefined) return false;
+  const url = input instanceof Request ? input.url : String(input);
+  return URL.canParse(url) && isEncrypted(currentProcess()!, new URL(url));
 }
 
 async function fetchPlain(request: PlainRequest, agent: Agent, send: Send): Promise<Response> {

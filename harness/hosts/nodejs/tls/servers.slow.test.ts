@@ -108,8 +108,10 @@ describe.skipIf(unsupportedPlatform() !== undefined)("TLS to a Linux server", ()
       const id = await get({ ca, ...user });
       const without = await get({ ca }).catch((error) => error.code);
       const [untrusted] = await once(new WebSocket("wss://ids:8443/"), "error");
-      const [trusted] = await once(new WebSocket("wss://ids:8443/", { ca }), "error");
-      const seen = [without, untrusted.code, trusted.message].join();
+      tls.setDefaultCACertificates([ca]);
+      const [trusted] = await once(new WebSocket("wss://ids:8443/"), "error");
+      tls.setDefaultCACertificates([]);
+      const seen = [without, untrusted.error.code, trusted.message].join();
       if (seen !== "ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED,UNABLE_TO_VERIFY_LEAF_SIGNATURE,Unexpected server response: 200") throw new Error(seen);
       return id;`;
     return expectPass(scenarioOf({ ids: haproxy }, operate, tomorrow));

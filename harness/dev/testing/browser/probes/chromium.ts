@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Browser, type BrowserContext, type CDPSession, chromium, type Page } from "playwright-core";
 import { type Action, codeOf, isAction, outcomeOf, type Probe, pageScript, type TabName } from "./probe.ts";
@@ -39,11 +39,13 @@ export class ChromiumProfile {
     this.code = codeOf(probes);
   }
 
-  async start(executable: string): Promise<void> {
+  /** `serverFile`: a program that prints its port. */
+  async start(executable: string, serverFile = join(import.meta.dirname, "server.js")): Promise<void> {
     const script = join(this.folder, "page.js");
     writeFileSync(script, pageScript(this.code));
     const env = { PORT: "0", HOST: "127.0.0.1", PAGE: script };
-    const server = spawn(process.execPath, [join(import.meta.dirname, "server.js")], {
+    const server = spawn(process.execPath, [serverFile], {
+      cwd: dirname(serverFile),
       env,
       stdio: ["ignore", "pipe", "inherit"],
     });
@@ -79,6 +81,11 @@ export class ChromiumProfile {
     // A new load takes less time than a new tab.
     for (const name of new Set(steps.map(([tab]) => tab))) await this.tabs.get(name)?.page.reload();
     return outcomeOf(results);
+  }
+
+  /** Returns the value of an expression in the server's start page. */
+  async evaluate<T>(expression: string): Promise<T> {
+    return (this.tabs.get("a") ?? (await this.open("a"))).page.evaluate<T>(expression);
   }
 
   private async debuggingPort(): Promise<number> {

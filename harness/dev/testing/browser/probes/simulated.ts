@@ -54,7 +54,7 @@ function schedule(probes: readonly Probe[], code: readonly string[]): Timetable 
 }
 
 /** The package that the server imports, as files of the project. */
-function filesOfWs(): Record<string, string> {
+export function filesOfWs(): Record<string, string> {
   const cwd = dirname(createRequire(import.meta.url).resolve("ws"));
   return Object.fromEntries(
     globSync("**", { cwd }).map((file) => [`node_modules/ws/${file}`, readFileSync(join(cwd, file), "utf8")]),

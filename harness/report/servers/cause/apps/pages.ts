@@ -82,6 +82,7 @@ function rankFacts(
     [...named(facts, "channel-miss").filter(isDuring), ...posts.filter(({ page }) => page.missedBy!.length > 0)].slice(-2),
     withoutRepeats(named(facts, "lock-grant").filter((fact) => isDuring(fact) || operations.length === 0)).slice(-3),
     named(facts, "page-visibility", "page-network"),
+    withoutRepeats(named(facts, "request-resend")).slice(0, 2),
     // What may have overwritten those writes.
     allCommits.filter((one) => writes.some((write) => write.n < one.n && isSameStore(write, one))).slice(-1),
     rare.filter(isDuring),

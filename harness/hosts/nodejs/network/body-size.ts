@@ -1,4 +1,4 @@
-/** The size of what a page sends. */
+/** The size of what a program sends. */
 
 /** In bytes, without the framing of a form. A stream counts as empty. */
 export function sizeOfBody(body: unknown): number {

@@ -1,0 +1,124 @@
+/** What the network clients of pages and roles do under faults, which the probes in Chromium and Node.js cannot have. */
+
+import { describe, expect, it } from "vitest";
+import { type PageRun, runPage } from "../testing/pages.ts";
+
+const server = `
+  import { createServer } from "node:http";
+  import { createHash } from "node:crypto";
+  import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from "node:zlib";
+  const packers = { gzip: gzipSync, deflate: deflateSync, raw: deflateRawSync, br: brotliCompressSync, broken: (text) => text };
+  createServer((request, response) => {
+    const [, path, more] = request.url.split("/");
+    const { referer = "-", origin = "-", authorization = "-", "sec-fetch-site": site } = request.headers;
+    request.on("error", () => {}).resume();
+    if (request.method === "POST") console.log("stores", path);
+    if (path === "crash") request.socket.resetAndDestroy();
+    else if (path === "stream") response.write("data");
+    else if (path === "late") setTimeout(() => response.end("late"), Number(more));
+    else if (path === "packed") response.setHeader("content-encoding", { raw: "deflate", broken: "gzip" }[more] ?? more).end(packers[more]("plain"));
+    else if (path === "large") response.end("x".repeat(8e6), () => console.log("sent"));
+    else if (path === "away") response.writeHead(302, { location: "http://server:3000/" }).end();
+    else response.end([referer, origin, site, authorization].join(" "));
+  }).on("upgrade", (request, socket) => {
+    const accept = createHash("sha1").update(request.headers["sec-websocket-key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").digest("base64");
+    socket.on("error", () => {});
+    socket.write("HTTP/1.1 101 OK\\r\\nUpgrade: websocket\\r\\nConnection: Upgrade\\r\\nSec-WebSocket-Protocol: a\\r\\nSec-WebSocket-Accept: " + accept + "\\r\\n\\r\\n");
+    console.log("socket", request.headers.authorization);
+  }).listen(3000);`;
+
+const start = `const { log } = console;
+  const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+  const text = (...args) => fetch(...args).then((response) => response.text()).catch((error) => error.cause?.code ?? error.message);
+  setInterval(() => {}, 1e6);
+  await sleep(100);`;
+
+const roles = { page: {}, role: { page: undefined, entry: "./page.js" } };
+
+/** Runs `code` for so many seconds, with the timeouts of Linux. */
+function run(code: string, seconds: number, { faults = [], ...more }: Partial<PageRun> = {}) {
+  const last = { pause: "server", at: `${seconds}s`, for: "1ms" };
+  const scenario = { network: { "stream-timeout": "15m" } };
+  return runPage({ page: `${start} ${code}`, server, forMs: seconds * 1_000, faults: [...faults, last], scenario, ...more });
+}
+
+const inSeconds = (line: string): string => line.replace(/^\d+/, (ms) => `${Math.floor(Number(ms) / 1_000)} s:`);
+
+describe("TCP keep-alive", () => {
+  it.each([
+    ["page", "45 s: 1006"],
+    ["role", "60 s: 1006"],
+  ] as const)("closes the idle WebSocket of a %s that the server has forgotten", async (kind, expected) => {
+    const code = `new WebSocket("ws://server:3000", "a").onclose = ({ code }) => log(code);`;
+    const { timed } = await run(code, 70, { role: roles[kind], faults: [{ "power-cut": "server", at: "1s", for: "1s" }] });
+    expect(timed("tab").map(inSeconds)).toEqual([expected]);
+  });
+
+  it.each(["page", "role"] as const)("lets the waiting fetch of a %s outlast a partition of 30 s", async (kind) => {
+    const code = `await text("http://server:3000/"); log(await text("http://server:3000/late/40000"));`;
+    const { lines } = await run(code, 45, { role: roles[kind], faults: [{ partition: "server", at: "1s", for: "30s" }] });
+    expect(lines("tab")).toEqual(["late"]);
+  });
+});
+
+describe("a role", () => {
+  it("connects for only 10 s", async () => {
+    const code = `new WebSocket("ws://server:3000").onerror = ({ error }) => log(error.code); log(await text("http://server:3000/"));`;
+    const { timed } = await run(code, 20, { role: roles.role, faults: [{ partition: "server", at: "10ms", for: "15s" }] });
+    expect(timed("tab").map(inSeconds)).toEqual(Array(2).fill("10 s: UND_ERR_CONNECT_TIMEOUT"));
+  });
+
+  it("may give a WebSocket headers", async () => {
+    const code = `const socket = new WebSocket("ws://server:3000", { protocols: ["a"], headers: [["Authorization", "me"]] });
+      socket.onopen = () => log(socket.protocol);`;
+    const { lines } = await run(code, 1, { role: roles.role });
+    expect([lines("tab"), lines("server")]).toEqual([["a"], ["socket me"]]);
+  });
+});
+
+describe("a page's fetch", () => {
+  it("resends a request only if its connection was reused, and states that", async () => {
+    const code = `const post = () => text("/crash", { method: "POST" }); log(await post()); await text("/"); log(await post());`;
+    const { lines, run: result } = await run(code, 1);
+    expect(lines("tab")).toEqual(["Failed to fetch", "Failed to fetch"]);
+    expect(lines("server")).toHaveLength(3);
+    expect(result.trace.filter((record) => record.kind === "fact" && record.name === "request-resend")).toHaveLength(1);
+  });
+
+  it("shares six connections among the tabs of a profile, until a tab ends", async () => {
+    const code = `if (process.env.HOSTNAME === "tab1" && !sessionStorage.getItem("loaded")) for (let i = 0; i < 6; i++) fetch("/stream");
+      sessionStorage.setItem("loaded", "yes");
+      await sleep(1000);
+      if (process.env.HOSTNAME !== "tab1") log((await fetch("/")).status);`;
+    const { timed } = await run(code, 5, {
+      role: { profiles: 2, tabs: 2, url: "http://server:3000/" },
+      faults: [{ kill: "tab1", at: "3s", for: "1s" }],
+    });
+    expect([...timed("tab2"), ...timed("tab3")].map(inSeconds)).toEqual(["3 s: 200", "1 s: 200"]);
+  });
+
+  it("decompresses a body", async () => {
+    const { lines } = await run(
+      `for (const how of ["gzip", "deflate", "raw", "br", "broken"]) log(await text("/packed/" + how));`,
+      1,
+    );
+    expect(lines("tab")).toEqual([...Array(4).fill("plain"), "Failed to fetch"]);
+  });
+
+  it("stops reading a large body until the page does", async () => {
+    const code = `const response = await fetch("/large"); await sleep(3000); log((await response.arrayBuffer()).byteLength);`;
+    const { lines, timed } = await run(code, 5);
+    expect([lines("tab"), timed("server").map(inSeconds)]).toEqual([["8000000"], ["3 s: sent"]]);
+  });
+
+  it("tells another origin only the page's origin", async () => {
+    const headers = `{ headers: { authorization: "me", referer: "forged" } }`;
+    const code = `log(await text("/", ${headers})); log(await text("/away", ${headers})); log(await text("/", { referrerPolicy: "no-referrer" }));`;
+    const { lines } = await run(code, 1, { role: { url: "http://server/notes?open=1#top" } });
+    expect(lines("tab")).toEqual([
+      "http://server/notes?open=1 - same-origin me",
+      "http://server/ http://server same-site -",
+      "- - same-origin -",
+    ]);
+  });
+});

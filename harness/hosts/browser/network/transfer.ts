@@ -1,0 +1,134 @@
+/** Carries out one call of a page's `fetch`: its cookies, its redirects, its signal, and the decompression of its response. */
+
+import type { Transform } from "node:stream";
+import type zlib from "node:zlib";
+import type { HttpMessage } from "../../clients/http/message-reader.ts";
+import { Body, BodyFeed } from "./body.ts";
+import type { Call } from "./call.ts";
+import type { HttpClient, ResponseListener } from "./http-client.ts";
+import { encodeRequest } from "./request.ts";
+import { createResponse } from "./response.ts";
+
+const redirectStatuses: readonly number[] = [301, 302, 303, 307, 308];
+const maxRedirects = 20;
+
+/** The call that follows a redirect. Undefined if `location` is no URL of HTTP. */
+function redirected(call: Call, status: number, location: string): Call | undefined {
+  const text = Buffer.from(location, "latin1").toString();
+  const url = URL.canParse(text, call.url.href) ? new URL(text, call.url) : undefined;
+  if (url === undefined || !/^https?:$/.test(url.protocol)) return undefined;
+  const becomesGet = status === 303 ? call.method !== "HEAD" : status < 303 && call.method === "POST";
+  const isDropped = (name: string): boolean =>
+    name === "authorization"
+      ? url.origin !== call.url.origin
+      : becomesGet && /^content-(?:encoding|language|location|type)$/.test(name);
+  const headers = Object.fromEntries(Object.entries(call.headers).filter(([name]) => !isDropped(name)));
+  return { ...call, url, headers, ...(becomesGet && { method: "GET", body: undefined }) };
+}
+
+type BodyListener = Omit<ResponseListener, "onHead">;
+
+function decompressorOf({ constants, ...create }: typeof zlib, encoding: string, first: number): Transform {
+  if (encoding === "br") return create.createBrotliDecompress({ finishFlush: constants.BROTLI_OPERATION_FLUSH });
+  const options = { finishFlush: constants.Z_SYNC_FLUSH };
+  // Some servers leave out the header of zlib, whose first byte names the method 8.
+  return encoding === "deflate" && (first & 15) !== 8 ? create.createInflateRaw(options) : create.createUnzip(options);
+}
+
+/** Returns what takes the bytes of a body that has this Content-Encoding. */
+function decoding(client: HttpClient, encoding: string, feed: BodyFeed): BodyListener {
+  if (!/^(?:(?:x-)?gzip|deflate|br)$/.test(encoding))
+    return { onData: (bytes) => feed.add(bytes), onEnd: (isComplete) => feed.end(isComplete) };
+  let stream: Transform | undefined;
+  return {
+    onData(bytes) {
+      stream ??= decompressorOf(client.builtin("zlib") as typeof zlib, encoding, bytes[0]!)
+        .on("data", (plain: Buffer) => feed.add(plain))
+        .on("error", () => {
+          feed.end(false);
+          feed.source?.abort();
+        });
+      stream.write(bytes);
+    },
+    onEnd(isComplete) {
+      if (stream === undefined) feed.end(isComplete);
+      else stream.on("end", () => feed.end(isComplete)).end();
+    },
+  };
+}
+
+/** Sends one request. `onHead` returns what takes the body, and `onEnd` is called after that has got its end. */
+function sendOnce(client: HttpClient, call: Call, onHead: (head: HttpMessage) => BodyListener | undefined, onEnd: () => void) {
+  const { profile, app, url: page } = client.scope;
+  const { url, method, keepalive, credentials, signal } = call;
+  const usesCookies = credentials === "include" || (credentials === "same-origin" && url.origin === page.origin);
+  const encode = (): Buffer => encodeRequest(call, page, usesCookies ? profile.cookies.textFor(url, app.host.now()) : "");
+  let body: BodyListener | undefined;
+  const abort = (): void => exchange.abort();
+  const exchange = client.send(
+    { url, method, keepalive, encode },
+    {
+      onHead(head) {
+        if (usesCookies && head.setCookies.length > 0) profile.cookies.add(url, head.setCookies, app.host.now());
+        if (client.scope.isAlive) body = onHead(head);
+      },
+      onData: (bytes) => body?.onData(bytes),
+      onEnd(isComplete) {
+        signal?.removeEventListener("abort", abort);
+        body?.onEnd(isComplete);
+        onEnd();
+      },
+    },
+  );
+  signal?.addEventListener("abort", abort);
+  return exchange;
+}
+
+/** Resolves in a task, when the head of the response has arrived or the request has failed. */
+function requestHead(client: HttpClient, call: Call): Promise<{ head: HttpMessage; body: Body; abort(): void } | undefined> {
+  const { scope } = client;
+  return new Promise((resolve) => {
+    const feed = new BodyFeed(scope, call.signal);
+    let hasHead = false;
+    const onHead = (head: HttpMessage): BodyListener => {
+      const body = new Body(feed);
+      hasHead = true;
+      scope.post("network", () => resolve({ head, body, abort: () => feed.source!.abort() }));
+      return decoding(client, head.headers["content-encoding"]?.toLowerCase() ?? "", feed);
+    };
+    // A signal rejects the promise at once, and not in a task.
+    const onEnd = (): void => {
+      if (call.signal?.aborted === true) resolve(undefined);
+      else if (!hasHead) scope.post("network", () => resolve(undefined));
+    };
+    feed.source = sendOnce(client, call, onHead, onEnd);
+  });
+}
+
+/**
+ * Resolves to undefined for a network error.
+ * @throws the reason of the call's signal.
+ */
+export async function transfer(client: HttpClient, first: Call): Promise<Response | undefined> {
+  const { origin } = client.scope.url;
+  let call: Call | undefined = first;
+  for (let redirects = 0; call !== undefined && redirects <= maxRedirects; redirects++) {
+    if (call.mode === "same-origin" && call.url.origin !== origin) break;
+    const arrived = await requestHead(client, call);
+    call.signal?.throwIfAborted();
+    if (arrived === undefined) break;
+    const { status, statusText, headers } = arrived.head;
+    const url = call.url.href.replace(/#.*/, "");
+    const location: string | undefined = headers["location"];
+    if (!redirectStatuses.includes(status) || (location === undefined && call.redirect === "follow")) {
+      const type = call.url.origin === origin ? "basic" : "cors";
+      return createResponse({ type, url, redirected: redirects > 0, status, statusText, headers }, arrived.body);
+    }
+    arrived.abort();
+    // The page learns only that there was a redirect.
+    if (call.redirect === "manual")
+      return createResponse({ type: "opaqueredirect", url, redirected: false, status: 0, statusText: "", headers: {} });
+    call = call.redirect === "follow" ? redirected(call, status, location!) : undefined;
+  }
+  return undefined;
+}
