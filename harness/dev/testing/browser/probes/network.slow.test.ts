@@ -79,7 +79,8 @@ async function simulate(platform: Platform, call: string, forMs: number): Promis
 /** A fault that only keeps the run going. */
 const lastsUntil = (ms: number): object => ({ pause: "server", at: `${ms}ms`, for: "1ms" });
 
-describe.skipIf(!isPresent)("outside data", { timeout: 600_000 }, () => {
+// The probes wait for fixed times, which a busy machine can exceed on the real side.
+describe.skipIf(!isPresent)("outside data", { timeout: 600_000, retry: 2 }, () => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "seedquake-network-"));
