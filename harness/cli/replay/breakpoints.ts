@@ -2,7 +2,7 @@
 
 import { type Debugger, Session } from "node:inspector";
 import { fileURLToPath } from "node:url";
-import { endOfWrapper, isOwnProgramFile } from "../../hosts/nodejs/places.ts";
+import { endOfWrapper, isOwnProgramFile, ownLinesOfBundle } from "../../hosts/nodejs/places.ts";
 import type { Context, Node, NodeId, Protocol } from "../../protocol.ts";
 import { type Catalogue, worldOf } from "../../scenario/catalogue.ts";
 
@@ -76,7 +76,7 @@ class Breakpoints {
     session.connect();
     session.on("Debugger.scriptParsed", ({ params }) => {
       const file = params.url.startsWith("file:") ? fileURLToPath(params.url) : params.url;
-      if (isOwnProgramFile(file)) this.setInScript(params);
+      if (isOwnProgramFile(file)) this.setInScript(params, file);
     });
     session.once("Debugger.paused", () => {
       this.wasReached = true;
@@ -101,17 +101,24 @@ class Breakpoints {
     Reflect.deleteProperty(globalThis, name);
   }
 
-  /** At the first positions of every function, and not only at its start, since an app may also continue after an `await`. */
-  private setInScript({ scriptId, endLine }: Debugger.ScriptParsedEventDataType): void {
-    const keyOf = ({ lineNumber, columnNumber }: Debugger.Location): string => `${lineNumber}:${columnNumber}`;
+  private setInScript({ scriptId, endLine }: Debugger.ScriptParsedEventDataType, file: string): void {
     let columnNumber = 0;
     this.session.post("Debugger.getScriptSource", { scriptId }, (error, result) => {
       if (error === null) columnNumber = Math.max(0, result.scriptSource.indexOf(endOfWrapper));
     });
     // The last two lines have the rest of the wrapper: see hosts/nodejs/modules/code.ts.
-    const end = { scriptId, lineNumber: endLine - 1, columnNumber: 0 };
+    for (const [first, last] of ownLinesOfBundle(file) ?? [[0, endLine - 2]])
+      this.setInRange(
+        { scriptId, lineNumber: first, columnNumber: first === 0 ? columnNumber : 0 },
+        { scriptId, lineNumber: last + 1, columnNumber: 0 },
+      );
+  }
+
+  /** At the first positions of every function, and not only at its start, since an app may also continue after an `await`. */
+  private setInRange(start: Debugger.Location, end: Debugger.Location): void {
+    const keyOf = ({ lineNumber, columnNumber }: Debugger.Location): string => `${lineNumber}:${columnNumber}`;
     const seen = new Set<string>();
-    for (const first of this.positions({ start: { scriptId, lineNumber: 0, columnNumber }, end })) {
+    for (const first of this.positions({ start, end })) {
       if (seen.has(keyOf(first))) continue;
       const own = [first, ...this.positions({ start: first, end, restrictToFunction: true })];
       for (const [i, location] of own.entries()) {

@@ -54,6 +54,7 @@ export const syncLibrarySet = (name: string): PackageSet => fromNpm(`dev/testing
 export const packageSets = {
   apps: fromNpm("dev/testing/fixtures/packages/apps", ...requiredOnly),
   buggyApps: fromNpm("dev/testing/fixtures/buggy-apps", ...requiredOnly),
+  bundlers: fromNpm("dev/testing/fixtures/packages/bundlers"),
   databaseClients: fromNpm("hosts/simulated-databases/testing/clients", ...requiredOnly),
   faultyTabs: fromNpm("dev/testing/fixtures/packages/tabs/faulty", ...requiredOnly),
   fixedTabs: fromNpm("dev/testing/fixtures/packages/tabs/fixed", ...requiredOnly),

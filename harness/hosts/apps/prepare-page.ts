@@ -1,11 +1,12 @@
 /** Checks a role with `page`, and bundles its script. */
 
-import { dirname, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
+import { bundleScript } from "../browser/bundle/build.ts";
+import { envFilesIn } from "../browser/bundle/project.ts";
 import { pageGlobals } from "../browser/global-names.ts";
 import type { PageRole } from "../common/define.ts";
 import { findReplacements } from "../nodejs/add-ons/replace.ts";
-import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, toSimulatedPath } from "../nodejs/modules/bundle.ts";
-import { nodeUseOf } from "../nodejs/modules/node-use.ts";
+import { type Bundle, BundleError, MissingEntry, rootOf, toSimulatedPath } from "../nodejs/modules/bundle.ts";
 import { packFiles } from "./bundle-role.ts";
 import { defaultPageHost } from "./check-fields.ts";
 import type { HostedRole } from "./hosted-app.ts";
@@ -43,16 +44,24 @@ export async function preparePage(name: string, path: string, role: string, fiel
   checkPage(whose, fields);
   const { page, profiles = 1, tabs = 1, url = `https://${defaultPageHost}/` } = fields;
   const [root, from] = [rootOf(path), dirname(path)];
-  const options = { root, from, pageGlobals, replace: findReplacements(whose, fields.replace, path, true) };
-  const program = await bundleProgram(/^[./]/.test(page) ? resolve(from, page) : page, options).catch((error: unknown) => {
+  const mode = typeof fields.env === "object" && fields.env["NODE_ENV"] === "development" ? "development" : "production";
+  const options = {
+    root,
+    from,
+    mode,
+    globals: pageGlobals,
+    replace: findReplacements(whose, fields.replace, path, true),
+  } as const;
+  const program = await bundleScript(/^[./]/.test(page) ? resolve(from, page) : page, options).catch((error: unknown) => {
     const advice = 'write its path relative to this file, such as "./page.ts"';
     throw error instanceof MissingEntry
       ? new BundleError(`${whose} has the page "${page}", and there is no such file; ${advice}`)
       : error;
   });
-  const nodeUse = nodeUseOf(program);
+  const { nodeUse } = program;
   const disk = packFiles([], root, []);
-  const files = { program: program.name, entry: toSimulatedPath(program.entry, root), files: disk.name, secretFiles: [] };
+  const secretFiles = envFilesIn(rootOf(program.entry), mode).map((file) => relative(root, file).replaceAll("\\", "/"));
+  const files = { program: program.name, entry: toSimulatedPath(program.entry, root), files: disk.name, secretFiles };
   return {
     hosted: { name: role, nodes: profiles * tabs, ...files, ...(nodeUse && { nodeUse }), page: { tabs, url } },
     bundles: [program, disk],

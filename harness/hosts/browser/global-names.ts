@@ -1,6 +1,5 @@
 /** The global variables that each load of a page has to itself. A module reads them once, and is told when the page assigns one. */
 
-import { pageEnv } from "../nodejs/modules/browser.ts";
 import { indexedDbGlobals } from "./indexeddb/databases.ts";
 
 /** The same as in a Node.js process, where they follow the simulated clock and the seed. */
@@ -27,7 +26,7 @@ export const pageGlobals: readonly string[] = [
   ...sharedWithNode,
   ...hiddenGlobals,
   ...indexedDbGlobals,
-  ...["globalThis", "global", "window", "self", "top", "parent", "opener", "Window", pageEnv],
+  ...["globalThis", "global", "window", "self", "top", "parent", "opener", "Window"],
   ...["document", "location", "navigator", "origin", "isSecureContext", "crossOriginIsolated", "devicePixelRatio"],
   ...["EventTarget", "addEventListener", "removeEventListener", "dispatchEvent", "reportError"],
   ...["setTimeout", "setInterval", "clearTimeout", "clearInterval"],

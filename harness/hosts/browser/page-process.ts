@@ -5,7 +5,9 @@ import type { MachineOptions } from "../machine/options.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
 import { type NodeMachineOptions, NodeProcess } from "../nodejs/node-process.ts";
+import type { BundledProgram } from "../nodejs/program.ts";
 import type { BrowserRun } from "./browser-run.ts";
+import { runBundle } from "./bundle/run.ts";
 import { describeLoss } from "./disk.ts";
 import { PageLoad } from "./page-load.ts";
 import type { Departure } from "./profile.ts";
@@ -13,6 +15,7 @@ import type { TabEnding } from "./tab.ts";
 import { openWindow, type PageWindow } from "./window.ts";
 
 export interface PageOptions extends NodeMachineOptions {
+  readonly program: BundledProgram;
   /** The page's address, which decides its origin. */
   readonly url: string;
   readonly version: Version;
@@ -111,7 +114,7 @@ export class PageProcess extends NodeProcess {
     this.stateLoss();
     slot.isOpen = true;
     window.finishLoading();
-    return program.start([window.runtime]);
+    return runBundle(program.code(), window.scriptHost);
   }
 
   /** No tab runs when a browser loses its writes, so the first one that loads afterwards states that. */

@@ -226,6 +226,7 @@ describe("a report", { tags: "gate" }, () => {
 
   it("names the page's line for a transaction that a package begins later", async () => {
     const files = {
+      "node_modules/later/package.json": "{}",
       "node_modules/later/index.js": `exports.put = (db, key) => void Promise.resolve().then(() => db.transaction("items", "readwrite").objectStore("items").put(1, key));`,
     };
     const page = `import { put } from "later"; ${pageWith("put(db, 0); add = (item) => put(db, item);")}`;

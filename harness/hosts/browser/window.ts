@@ -3,7 +3,6 @@
 import { nodeHostKey } from "../common/node-host.ts";
 import { defineHandlers } from "../nodejs/events.ts";
 import { publish } from "../nodejs/globals.ts";
-import { emptyModule, pageEnv } from "../nodejs/modules/browser.ts";
 import type { Rebind } from "../nodejs/modules/code.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
 import { delayBlobReads } from "./apis/blobs.ts";
@@ -14,6 +13,7 @@ import { createMessaging } from "./apis/ports.ts";
 import { createDocument, createLocation, createNavigator, type PageDocument } from "./apis/surroundings.ts";
 import { createTimers } from "./apis/timers.ts";
 import { createWebStorage } from "./apis/web-storage.ts";
+import type { ScriptHost } from "./bundle/run.ts";
 import { hiddenGlobals, pageGlobals, sharedWithNode } from "./global-names.ts";
 import { ProfileDatabases } from "./indexeddb/databases.ts";
 import { MissingApis } from "./missing-apis.ts";
@@ -25,8 +25,7 @@ import type { PageLoad } from "./page-load.ts";
 import { isStandard } from "./standard-names.ts";
 
 export interface PageWindow {
-  /** For the loader of the page's modules. */
-  readonly runtime: Runtime;
+  readonly scriptHost: ScriptHost;
   /** Queues the events that follow the page's script. */
   finishLoading(): void;
   hasListener(type: string): boolean;
@@ -102,12 +101,6 @@ function createIndexedDb(load: PageLoad): Record<string, unknown> {
   return databases.globalsFor(load);
 }
 
-/** What bundlers put in the place of `import.meta.env`. */
-function metaOf({ app: { env } }: PageLoad): object {
-  const isProduction = env["NODE_ENV"] === "production";
-  return { env: { MODE: env["NODE_ENV"], PROD: isProduction, DEV: !isProduction, SSR: false, BASE_URL: "/", ...env } };
-}
-
 /** Makes the window's events follow the state of its tab. Returns `finishLoading`. */
 function connectEvents(load: PageLoad, window: Window, document: PageDocument): () => void {
   const fire = (target: EventTarget, event: Event): void => load.app.act(() => dispatch(load, target, event));
@@ -174,12 +167,13 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
   const { BeforeUnloadEvent, PageTransitionEvent } = eventClasses;
   const types = { beforeunload: BeforeUnloadEvent, pagehide: PageTransitionEvent, unload: Event };
   return {
-    runtime: {
-      ...node,
+    scriptHost: {
+      proc: node.proc,
+      builtin: node.builtin,
       // As in webpack, `global` is a variable of each module, but no property of the window.
-      variables: Object.assign(Object.create(target) as object, { global: window, [pageEnv]: { ...load.app.env } }),
-      meta: metaOf(load),
-      builtin: (name) => (name === emptyModule ? {} : node.builtin(name)),
+      variables: Object.assign(Object.create(target) as object, { global: window }),
+      origin: load.url.origin,
+      queueTask: (work) => load.post("page", work),
       rebindWith: (rebind) => bindings.add(rebind),
     },
     finishLoading: connectEvents(load, window, document),

@@ -22,6 +22,8 @@ interface Place {
 interface Loaded {
   readonly code: string;
   readonly map: string | undefined;
+  /** It joins the modules of a page. What its map does not cover is the bundler's own code. */
+  readonly isBundle: boolean;
   /** Node keeps a source map for as long as its module lives. */
   readonly holder: object;
   parsed?: SourceMap;
@@ -38,16 +40,31 @@ export const mapComment = (map: string): string =>
   `//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`;
 
 /** Makes a file's lines known, here and to Node's stack traces. `map`: its source map, as JSON. */
-export function noteSource(file: string, code: string, map: string | undefined): void {
+export function noteSource(file: string, code: string, map: string | undefined, isBundle = false): void {
   const holder = new Module(file) as Module & { _compile(text: string, file: string): void };
   // Node takes source maps only from what it compiles itself.
   if (map !== undefined) holder._compile(mapComment(map), file);
   constructions.clear();
-  loaded.set(file, { code, map, holder, places: new Map() });
+  loaded.set(file, { code, map, isBundle, holder, places: new Map() });
 }
 
 /** Whether a program has loaded this file, and it is the user's own and not part of a package. `file`: its real path. */
 export const isOwnProgramFile = (file: string): boolean => loaded.has(file) && !placeAt(file, 1).isPackage;
+
+/** The first and the last line of each stretch of the user's own code in a bundle, counted from 0. Undefined for any other file. */
+export function ownLinesOfBundle(file: string): (readonly [first: number, last: number])[] | undefined {
+  const own = loaded.get(file);
+  if (own?.isBundle !== true) return undefined;
+  const stretches: [number, number][] = [];
+  for (const [row, text] of linesOf(own).entries()) {
+    if (sourceOf(file, row + 1, text.length + 1)?.isPackage !== false) continue;
+    if (stretches.at(-1)?.[1] === row - 1) stretches.at(-1)![1] = row;
+    else stretches.push([row, row]);
+  }
+  return stretches;
+}
+
+const linesOf = (own: Loaded): readonly string[] => (own.lines ??= own.code.split(/\r\n|[\n\r\u2028\u2029]/));
 
 /** The packages on the stack, from the innermost outwards, as far as the first file of the user's own. */
 export function packagesNow(): string[] {
@@ -97,12 +114,11 @@ export function textAroundRead(name: string): readonly [before: string, after: s
   const frame = frames.find((one) => loaded.has(one.getFileName() ?? ""));
   if (frame === undefined) return undefined;
   const [file, row, shifted] = [frame.getFileName()!, frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
-  const own = loaded.get(file)!;
-  own.lines ??= own.code.split(/\r\n|[\n\r\u2028\u2029]/);
-  const line = own.lines[row - 1] ?? "";
+  const lines = linesOf(loaded.get(file)!);
+  const line = lines[row - 1] ?? "";
   const column = (originalColumns.get(file)?.(row, shifted) ?? shifted) - 1;
   const before = line.slice(Math.max(0, column - 80), column);
-  const after = [line.slice(column, column + 300), ...own.lines.slice(row, row + 3).map((next) => next.slice(0, 200))].join("\n");
+  const after = [line.slice(column, column + 300), ...lines.slice(row, row + 3).map((next) => next.slice(0, 200))].join("\n");
   // A property has its own position, or that of the token before its dot. A variable may have that of anything earlier in its statement.
   const offset = after.search(new RegExp(`(?:(?<![\\w$"'\`.])|(?<=^(?:[\\w$]*|[)\\]])\\s*\\??\\.))${name}(?![\\w$])`));
   return offset < 0 ? undefined : [before + after.slice(0, offset), after.slice(offset + name.length)];
@@ -266,7 +282,7 @@ export const originalColumns = new Map<string, (line: number, column: number) =>
 function placeOf(frame: NodeJS.CallSite): Place | undefined {
   const file = frame.getFileName() ?? "";
   const places = loaded.get(file)?.places;
-  if (places === undefined || nodeModuleFiles.has(file)) return undefined;
+  if (places === undefined) return undefined;
   const [line, shifted] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
   const column = originalColumns.get(file)?.(line, shifted) ?? shifted;
   const key = `${line}:${column}`;
@@ -281,7 +297,9 @@ const placeAt = (file: string, line: number | string): Place => ({
 
 function sourceOf(file: string, line: number, column: number): Place | undefined {
   const written = writtenAt(file, line, column);
-  return written && placeAt(written.file, written.line);
+  return written === undefined || nodeModuleFiles.has(file) || nodeModuleFiles.has(written.file)
+    ? undefined
+    : placeAt(written.file, written.line);
 }
 
 /** Where the code at this position of a loaded file was written. Lines and columns count from 1. */
@@ -327,7 +345,7 @@ export function lineOfError(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const places = [...stackOf(error).matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Z]:).+):(\d+):\d+\)?$/gm)].flatMap(
     // Node has already applied the source maps.
-    ([, file, line]) => (ours.test(file!) ? [] : [placeAt(file!, line!)]),
+    ([, file, line]) => (ours.test(file!) || loaded.get(file!)?.isBundle === true ? [] : [placeAt(file!, line!)]),
   );
   return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
 }
@@ -350,8 +368,7 @@ function hasConstruction(file: string, line: number, className: string): boolean
   const name = basename(file);
   return [...loaded].some(([path, own]) => {
     if (path !== file && own.map?.includes(name) !== true) return false;
-    own.lines ??= own.code.split(/\r\n|[\n\r\u2028\u2029]/);
-    return own.lines.some((text, row) =>
+    return linesOf(own).some((text, row) =>
       [...text.matchAll(call)].some(({ index }) => {
         const written = writtenAt(path, row + 1, index + 1);
         return (written?.file === file && written.line === line) || (path === file && row + 1 === line);

@@ -1,8 +1,11 @@
 /** A role that is a page in a simulated browser. Only an app that has one loads this file. */
 
+import { resolve } from "node:path";
 import { BrowserRun } from "../../browser/browser-run.ts";
+import { publicVariables } from "../../browser/bundle/project.ts";
 import { withPage } from "../../browser/page-process.ts";
 import type { PageRole } from "../../common/define.ts";
+import { readEnvFile } from "../../common/env-files.ts";
 import { withSecretsLearned } from "../../common/run-secrets.ts";
 import type { BundledApp } from "../bundled-app.ts";
 import type { HostedRole } from "../hosted-app.ts";
@@ -11,6 +14,7 @@ import type { RoleHost } from "./role-host.ts";
 
 export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
   const image = app.emptyDisk;
+  const ofFiles = publicVariables(role.secretFiles.map((file) => readEnvFile(resolve(app.root, file))));
   return {
     openBrowsers: (cluster, seed, profiles) => new BrowserRun(cluster, seed, profiles),
     releaseOn(ctx, fromScenario, version) {
@@ -18,7 +22,7 @@ export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
       const options = {
         ...app.machineOptions,
         program: app.programOf(role.program),
-        env: () => withSecretsLearned({ ...(typeof env === "function" ? env(nodeOf(ctx)) : env), ...fromScenario }),
+        env: () => withSecretsLearned({ ...ofFiles, ...(typeof env === "function" ? env(nodeOf(ctx)) : env), ...fromScenario }),
         image,
         entry: role.entry,
         url: role.page!.url,

@@ -1,9 +1,8 @@
 /** Checks a role's `replace`, and finds the files that it names. */
 
 import { isBuiltin } from "node:module";
-import { BrowserResolver } from "../modules/browser.ts";
 import { BundleError } from "../modules/bundle.ts";
-import { isPath, Resolver } from "../modules/resolve.ts";
+import { isPath, Resolver, splitName } from "../modules/resolve.ts";
 
 /** `whose` begins each message. `path`: the app's file. The result is what the bundler takes. @throws BundleError */
 export function findReplacements(whose: string, replace: unknown, path: string, isPage = false): Record<string, string> {
@@ -14,9 +13,12 @@ export function findReplacements(whose: string, replace: unknown, path: string, 
       `${whose}: expected names of modules with a path for each as \`replace\`, found ${JSON.stringify(replace)}; write it as in { sharp: "./fake-sharp.ts" }`,
     );
   }
-  const resolver = isPage ? new BrowserResolver() : new Resolver();
+  const resolver = new Resolver();
   const find = (name: string): string => {
     const file = resolver.find(name, path, "import");
+    // A package may have another file for browsers, which the bundler finds.
+    if (isPage && !isPath(name) && (file ?? resolver.findEntry(`${splitName(name)[0]}/package.json`, path, "import")))
+      return name;
     if (file !== undefined) return file;
     throw new BundleError(
       `${whose}: \`replace\` names "${name}", and there is no such file or package; write its path relative to this file, beginning with ./ or ../`,

@@ -51,11 +51,12 @@ export function noteRefusal(proc: AppProcess | undefined, sentence: string, opti
 }
 
 /** Runs the top-level code of the module at `path`. If that throws after a probe, the code that has imported it has used the feature. */
-export function evaluateModule(proc: AppProcess, path: string, evaluate: () => void): void {
+export function evaluateModule<Result>(proc: AppProcess, path: string, evaluate: () => Result): Result {
   const earlier = probes.get(proc)?.length ?? 0;
   proc.evaluating.push(path);
+  let result: Result;
   try {
-    evaluate();
+    result = evaluate();
   } catch (error) {
     proc.evaluating.pop();
     const sentence = probes.get(proc)?.slice(earlier).at(-1);
@@ -69,6 +70,7 @@ export function evaluateModule(proc: AppProcess, path: string, evaluate: () => v
   proc.evaluating.pop();
   // The module has done without them.
   probes.get(proc)?.splice(earlier);
+  return result;
 }
 
 /** Ends the run without a verdict, because the process cannot go on after the refusal with this sentence. No `allow` would change that. */

@@ -6,17 +6,14 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { isBuiltin } from "node:module";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { reportPaths } from "../../common/inputs.ts";
-import { emptyModule } from "./browser.ts";
 import { type Outline, OutlineCache, outlineOf, type Trait, wayOf } from "./outline.ts";
-import { isInPackage, type LoadKind, splitName } from "./resolve.ts";
+import { isInPackage, splitName } from "./resolve.ts";
 import { codeOfProject, filesOfPackages } from "./shown.ts";
 import { isProvided, type Packed, readCode, Sources } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
-import { findUnused, type UnusedModules } from "./unused.ts";
 
 export { toSimulatedPath } from "./sources.ts";
 
@@ -45,8 +42,8 @@ export interface PackedProgram extends Packed {
   readonly shares: boolean;
   /** The modules that the role lists, by their names. They are found from any file. */
   readonly listed: Readonly<Record<string, string>>;
-  /** Only a page has any. */
-  readonly unused?: UnusedModules;
+  /** Set for the script of a page: the global variables that each of its loads has to itself. */
+  readonly pageGlobals?: readonly string[];
 }
 
 export interface BundleOptions {
@@ -62,8 +59,6 @@ export interface BundleOptions {
   readonly shares?: boolean;
   /** The text of an ES module that starts the program in place of the entry file. It counts as a file in the same folder. */
   readonly entryText?: string;
-  /** See `Packed`. */
-  readonly pageGlobals?: readonly string[];
 }
 
 /** The user's files cannot be bundled. The message is a sentence that begins with the source location. */
@@ -74,9 +69,9 @@ export class MissingEntry extends BundleError {}
 
 /** `entry`: the path of the program's first file, or the name of a package. @throws BundleError */
 export async function bundleProgram(entry: string, options: BundleOptions): Promise<ProgramBundle> {
-  const { from, modules = [], replace = {}, pageGlobals } = options;
+  const { from, modules = [], replace = {} } = options;
   const root = realpathSync.native(options.root);
-  const sources = new Sources({ root, replace, ...(pageGlobals && { pageGlobals }), sources: {}, packageFiles: {}, links: {} });
+  const sources = new Sources({ root, replace, sources: {}, packageFiles: {}, links: {} });
   const find = (name: string): string | undefined => sources.resolver.find(name, join(resolve(from), "app.ts"), "import");
   const file = sources.resolver.findEntry(entry, join(resolve(from), "app.ts"), "import");
   if (file === undefined) throw new MissingEntry(`${entry}: there is no such file or package`);
@@ -118,17 +113,15 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
 
   // Frameworks only read the tables of the stateless packages, but an app may add to them.
   const ownCodeShares = all().some((one) => !isInPackage(one.file) && one.names.some(([name]) => statelessPackages.has(name)));
-  const shares = options.shares !== false && !ownCodeShares && pageGlobals === undefined;
+  const shares = options.shares !== false && !ownCodeShares;
   const packed: PackedProgram = { ...sources.packed, entry: main, shares, listed: Object.fromEntries(listed) };
   // The hash leaves out real paths, so that it is the same on every machine.
-  const hash = createHash("sha256").update(JSON.stringify([main, shares, listed, packed.links, ...(pageGlobals ?? [])]));
+  const hash = createHash("sha256").update(JSON.stringify([main, shares, listed, packed.links]));
   for (const [path, outline] of outlines) hash.update(`${path}\0${outline.hash}`);
   // A module that is imported by a computed name may be missing from the bundle. So the hash then covers all code of the project.
   if (!own && all().some((one) => !isInPackage(one.file) && one.traits.includes("computes a name")))
     for (const one of codeOfProject(root, [file, resolve(from)])) hash.update(`${sources.pathOf(one)}\0`).update(readCode(one));
-  const unused = pageGlobals && (await findUnused({ sources, entry: main, outlines }, hash.copy().digest("hex")));
-  hash.update(Object.keys(unused?.exports ?? {}).join());
-  const text = JSON.stringify({ ...packed, unused });
+  const text = JSON.stringify(packed);
   const usesFiles = all().some(({ names }) => names.some(([name]) => /^(?:node:)?fs(?:\/promises)?$/.test(name)));
   const shown = [...ofProject, ...filesOfPackages(all())];
   const name = `${hash.digest("hex").slice(0, 16)}.code.json`;
@@ -142,7 +135,8 @@ function reported(outline: Outline): Outline {
 }
 
 const ourFolder = fileURLToPath(new URL("../../../", import.meta.url));
-const isOfUser = (file: string): boolean => !isInPackage(file) && !file.startsWith(ourFolder);
+/** Whether a real file is neither part of a package nor of seedquake. */
+export const isOfUser = (file: string): boolean => !isInPackage(file) && !file.startsWith(ourFolder);
 
 /** The user's own files among the modules of the program `entry`, without that one, relative to the working directory. */
 export function ownImportsOf(entry: string, modules: readonly string[]): string[] {
@@ -163,9 +157,9 @@ function follow(sources: Sources, paths: readonly string[], seen: Set<string>, a
     seen.add(path);
     const outline = add(path);
     for (const [name, way] of outline.names) {
-      if (isProvided(name, sources.packed) || (!isInPackage(outline.file) && skips(splitName(name)[0]))) continue;
-      const found = sources.find(name, path, way, resolvedAs(sources, outline, name, way));
-      if (found !== undefined && found !== emptyModule) waiting.push(found);
+      if (isProvided(name) || (!isInPackage(outline.file) && skips(splitName(name)[0]))) continue;
+      const found = sources.find(name, path, way);
+      if (found !== undefined) waiting.push(found);
     }
   }
 }
@@ -178,28 +172,17 @@ function checkImports(sources: Sources, entry: string, add: Add): void {
     const place = relative(process.cwd(), source.file).replaceAll("\\", "/");
     if (source.kind === "broken") throw new BundleError(place + sources.read(path).code);
     for (const name of source.imports ?? []) {
-      if (isProvided(name, sources.packed)) continue;
-      const found = sources.find(name, path, wayOf(source), resolvedAs(sources, source, name, wayOf(source)));
-      if (found === undefined) throw new BundleError(`${place}${positionOf(name, source.file)}: ${unresolved(name)}`);
-      if (found !== emptyModule) certain.add(found);
+      if (isProvided(name)) continue;
+      const found = sources.find(name, path, wayOf(source));
+      if (found === undefined)
+        throw new BundleError(`${place}${positionOf(name, source.file)}: this cannot be bundled: could not resolve "${name}"`);
+      certain.add(found);
     }
   }
 }
 
-/** A bundler for browsers resolves an import statement as one, even in a file that a compiler for Node.js would turn into CommonJS. */
-function resolvedAs({ packed }: Sources, { imports = [] }: Outline, name: string, way: LoadKind): LoadKind {
-  return packed.pageGlobals !== undefined && imports.includes(name) ? "import" : way;
-}
-
-function unresolved(name: string): string {
-  const sentence = `this cannot be bundled: could not resolve "${name}"`;
-  return isBuiltin(name)
-    ? `${sentence}, since a page has no modules of Node.js; install a package of that name, or name a file for it in the role's \`replace\``
-    : sentence;
-}
-
 /** ":3:20", where a file has this name in quotes. */
-function positionOf(name: string, file: string): string {
+export function positionOf(name: string, file: string): string {
   const lines = readFileSync(file, "utf8").split("\n");
   const columns = lines.map((line) => line.replaceAll("'", '"').indexOf(`"${name}"`));
   const at = columns.findIndex((column) => column >= 0);

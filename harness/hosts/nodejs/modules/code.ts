@@ -7,7 +7,6 @@ import { compileFunction } from "node:vm";
 import { type AddedFiles, addedFiles } from "../../machine/disk/added.ts";
 import { outsideProcess } from "../app-process.ts";
 import { endOfWrapper, mapComment, noteSource } from "../places.ts";
-import { withPageEnv } from "./browser.ts";
 import type { PackedProgram } from "./bundle.ts";
 import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
 import { memoized } from "./memoized.ts";
@@ -47,7 +46,7 @@ export class Code {
   private readonly late = new Map<string, LateLoad>();
   private readonly packages = new Map<string, string | undefined>();
   private readonly data = new Map<string, AddedFiles>();
-  private readonly isProvided = memoized((name) => isProvided(name, this.packed));
+  private readonly isProvided = memoized(isProvided);
   private readonly written = new Map<string, Source>();
   /** What names lead to, by the importing file, including those that were computed. */
   private readonly links: Record<LoadKind, Map<string, Map<string, string | undefined>>> = {
@@ -171,15 +170,14 @@ export class Code {
   compile(source: Source): Compiled {
     const known = this.compiled.get(source);
     if (known !== undefined) return known;
-    const { file, kind, isNative, map } = source;
-    const code = this.packed.pageGlobals === undefined ? source.code : withPageEnv(source.code);
+    const { file, kind, isNative, code, map } = source;
     const names = [...new Set(code.match(this.globals))];
     const own = ["__import", "__importMeta", "__link", "__mark", "__module", "require", "__filename", "__dirname"];
     if (isNative !== true) own.push("module", "exports");
     const rebind = names.map((name) => `if (name === "${name}") return (${name} = value), true;`).join(" ");
     const head = `var { ${names} } = __globals, { ${own} } = __own; return [${heads[kind]}`;
     const body = `${code}\n}${names.length === 0 ? "" : `, (name, value) => { ${rebind} }`}];`;
-    outsideProcess(() => noteSource(file, code, map));
+    outsideProcess(() => noteSource(file, code, map, source.isBundle));
     // Debuggers show the wrong line in a script with a line offset, and find a source map only in the script's text.
     const [text, lineOffset] =
       inspector.url() === undefined

@@ -23,15 +23,12 @@ import { laterWayOf, wayOf } from "./outline.ts";
 import { isInPackage, isPath, type LoadKind, splitName } from "./resolve.ts";
 import type { Source } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
-import { standInsOf } from "./unused.ts";
 
 /** What a loader needs of its process: see scope.ts. */
 export interface Runtime {
   readonly proc: AppProcess;
   /** The program's global variables, as they are now. */
   readonly variables: object;
-  /** Further members of `import.meta`. */
-  readonly meta?: object;
   builtin(name: string): unknown;
   /** Takes `node:module`, and what import() does in code that is made from a string. */
   offer(module: object, importLater: (name: unknown) => Promise<unknown>): void;
@@ -110,7 +107,6 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   const namespaces = new Map<unknown, object>();
   /** Paths that are read from the simulated disk, and not from the project. */
   const onDisk = new Set<string>();
-  const standInFor = standInsOf(code.packed.unused, (path) => api._cache[path] !== undefined);
   let main: Module | undefined;
   const dataFiles = watchDataFiles(proc, code);
 
@@ -324,8 +320,6 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   /** `isWhole`: the importer wants the default export or all of them, and not only named ones. */
   function link(name: string, parent: Module, loadKind: LoadKind, isWhole: boolean, isStatement = true): Linking {
     const path = findImport(name, parent.filename!, loadKind);
-    const standIn = isStatement ? standInFor(path, (one) => start(one, parent).exports) : undefined;
-    if (standIn !== undefined) return [standIn];
     const isOurs = code.provides(path) || statelessPackages.has(name);
     if (isOurs || (loadKind === "require" && !path.endsWith(".json") && sourceAt(path).kind === "script")) {
       const exports = loadKind === "require" ? parent.require(name) : api._load(code.provides(path) ? path : name, parent);
@@ -382,7 +376,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
       const found = isPath(name) || /^\w+:/.test(name) ? name : findImport(name, toPath(from), "import");
       return isBuiltin(found) ? found.replace(/^(?:node:)?/, "node:") : new URL(found, from).href;
     };
-    return { url, dirname: posix.dirname(path), filename: path, main: path === code.packed.entry, resolve, ...runtime.meta };
+    return { url, dirname: posix.dirname(path), filename: path, main: path === code.packed.entry, resolve };
   }
 
   const { entry } = code.packed;

@@ -18,7 +18,6 @@ export interface Manifest {
   readonly main?: unknown;
   readonly module?: unknown;
   readonly browser?: unknown;
-  readonly sideEffects?: unknown;
   readonly exports?: PackageMap | null;
   readonly imports?: Parameters<typeof resolveImports>[0];
   readonly dependencies?: Readonly<Record<string, string>>;
@@ -41,8 +40,6 @@ export function splitName(name: string): readonly [pack: string, inner: string] 
 
 /** Remembers what it has seen of the disk, so make a new one when files may have changed. */
 export class Resolver {
-  /** For `exports` and `imports` of a package, besides "import" or "require". */
-  protected readonly conditions: readonly string[] = ["node"];
   private readonly stats = new Map<string, Stats | undefined>();
   private readonly manifests = new Map<string, Manifest | undefined>();
   private readonly configs = new Map<string, TsConfigResult | undefined>();
@@ -108,17 +105,12 @@ export class Resolver {
     return [path, ...tried.map((ending) => path + ending), ...written].find((one) => this.stat(one)?.isFile());
   }
 
-  protected atPath(path: string, tried: readonly string[], isFolder = false): string | undefined {
+  private atPath(path: string, tried: readonly string[], isFolder = false): string | undefined {
     const file = isFolder ? undefined : this.asFile(path, tried);
     if (file !== undefined || this.stat(path)?.isDirectory() !== true) return file;
     const manifest = this.manifestIn(path);
-    const mains = this.mainsOf(manifest).filter((main) => typeof main === "string");
+    const mains = [manifest?.main, "index", manifest?.module].filter((main) => typeof main === "string");
     return first(mains, (main) => this.asFile(join(path, main), tried) ?? this.asFile(join(path, main, "index"), tried));
-  }
-
-  /** Where the main file of a folder may be, the preferred place first. */
-  protected mainsOf(manifest: Manifest | undefined): readonly unknown[] {
-    return [manifest?.main, "index", manifest?.module];
   }
 
   /** By `paths` and `baseUrl` of tsconfig.json. */
@@ -132,7 +124,7 @@ export class Resolver {
     // The other way is the last resort, because projects that are bundled or compiled rely on it.
     const mapped = (manifest: Manifest, targets: (conditions: string[]) => string[]): string | undefined =>
       first([loadKind, loadKind === "import" ? "require" : "import"], (condition) =>
-        first(attempt(() => targets([...this.conditions, condition])) ?? [], (target) =>
+        first(attempt(() => targets(["node", condition])) ?? [], (target) =>
           isPath(target)
             ? this.asFile(join(manifest.folder, target), tried)
             : this.byName(target, manifest.folder, loadKind, tried),

@@ -10,17 +10,17 @@ import { dirname, join, relative } from "node:path";
 import { withLf } from "../../../text/line-ends.ts";
 import { hasStandIn, withStandIns } from "../add-ons/rewrites.ts";
 import { withoutAlias } from "./aliases.ts";
-import { BrowserResolver, emptyModule, translateAsset } from "./browser.ts";
 import { type Outline, type OutlineCache, outlineOf } from "./outline.ts";
 import { ownModules } from "./own-modules.ts";
 import { isInPackage, isPath, type LoadKind, Resolver } from "./resolve.ts";
 import { dataOfPackage, packageFolderOf } from "./shown.ts";
 import { type Translation, translate } from "./translate.ts";
-import { wasmAsModule } from "./wasm-imports.ts";
 
 export interface Source extends Translation {
   /** Its real path, which stack traces show. */
   readonly file: string;
+  /** It joins all modules of a page, and no such file exists. */
+  readonly isBundle?: true;
 }
 
 /** Plain data, which all threads read from one file. Paths are those of the simulated disk, unless they are said to be real. */
@@ -29,8 +29,6 @@ export interface Packed {
   readonly root: string;
   /** Names of packages and real paths of files, with the real paths of the files that are loaded in their place. */
   readonly replace: Readonly<Record<string, string>>;
-  /** Set for a page: the global variables that each of its loads has to itself. Names are then resolved as for a browser. */
-  readonly pageGlobals?: readonly string[];
   readonly sources: Record<string, Source>;
   /** The package files that the program names, by their real paths. Their code is not in `sources` until it is read. */
   readonly packageFiles: Record<string, Pick<Outline, "file" | "hash">>;
@@ -39,31 +37,30 @@ export interface Packed {
 }
 
 /** Node's own modules, and those that the simulation adds for stand-ins. modules.ts makes both. */
-export function isProvided(name: string, { pageGlobals }: Pick<Packed, "pageGlobals">): boolean {
-  return name.startsWith("seedquake:") || (pageGlobals === undefined && (isBuiltin(name) || name.startsWith("node:")));
+export function isProvided(name: string): boolean {
+  return name.startsWith("seedquake:") || isBuiltin(name) || name.startsWith("node:");
 }
 
 export class Sources {
   readonly packed: Packed;
-  readonly resolver: Resolver;
+  readonly resolver = new Resolver();
   /** Real paths, by simulated ones. */
   private readonly files = new Map<string, string>();
 
   constructor(packed: Packed) {
     this.packed = packed;
-    this.resolver = packed.pageGlobals === undefined ? new Resolver() : new BrowserResolver();
     for (const [path, { file }] of Object.entries(packed.sources)) this.files.set(path, file);
     for (const [path, { file }] of Object.entries(packed.packageFiles)) this.files.set(path, file);
   }
 
   /** The path of the module that `name` means in the file at `from`; undefined if the project has none. */
-  find(name: string, from: string, loadKind: LoadKind, resolvedAs = loadKind): string | undefined {
+  find(name: string, from: string, loadKind: LoadKind): string | undefined {
     this.packed.links[from] ??= {};
     const links = this.packed.links[from];
     const key = `${loadKind} ${name}`;
     if (links[key] === undefined) {
-      const file = this.findFile(name, this.fileAt(from), resolvedAs);
-      links[key] = file === undefined ? null : file === emptyModule ? file : this.pathOf(file);
+      const file = this.findFile(name, this.fileAt(from), loadKind);
+      links[key] = file === undefined ? null : this.pathOf(file);
     }
     return links[key] ?? undefined;
   }
@@ -81,7 +78,6 @@ export class Sources {
 
   /** Whether a computed name may lead to this file. Other files of the real machine are not there for the program. */
   isInReach(path: string, name: string, from: string): boolean {
-    if (path === emptyModule) return true;
     const file = this.files.get(path)!;
     const own = this.resolver.manifestAbove(dirname(this.fileAt(from) ?? this.packed.root))?.folder;
     const isBelow = (folder: string | undefined): boolean => folder !== undefined && !relative(folder, file).startsWith("..");
@@ -106,9 +102,6 @@ export class Sources {
   }
 
   private load(file: string): Source {
-    const asset = this.packed.pageGlobals && translateAsset(file);
-    if (asset !== undefined) return { file, ...asset };
-    if (this.packed.pageGlobals !== undefined && file.endsWith(".wasm")) return { file, ...translateWasm(file) };
     return file.endsWith(".node") ? { file, kind: "add-on", code: "" } : this.translate(file, readWithStandIns(file));
   }
 
@@ -175,15 +168,8 @@ export function readCode(file: string): Buffer {
   return isConverted ? Buffer.from(withLf(bytes.toString("latin1")), "latin1") : bytes;
 }
 
-function translateWasm(file: string): Translation {
-  const text = wasmAsModule(readFileSync(file));
-  const why = "it is not valid WebAssembly";
-  if (text === undefined) return { kind: "broken", code: `: this cannot be bundled: ${why}`, syntaxError: `: ${why}` };
-  return translate(`${file}.mjs`, text, {});
-}
-
 /** A package is known by its folder, or else by the name in its package.json. */
-function readWithStandIns(file: string): string {
+export function readWithStandIns(file: string): string {
   const text = readCode(file).toString();
   const changed = withStandIns(file, text);
   return changed === text ? withStandIns(withoutAlias(file.replaceAll("\\", "/")), text) : changed;

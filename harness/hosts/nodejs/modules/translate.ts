@@ -33,7 +33,8 @@ export interface Surroundings {
   readonly compilerOptions?: object | undefined;
 }
 
-const moduleSyntax =
+/** Matches the text of an ES module. */
+export const moduleSyntax =
   /(?:^|[;}])\s*(?:import\s*[{*"']|import\s+[\w$]+\s*(?:,|from\b)|export\s*[{*]|export\s+(?:default|const|let|var|class|function|async)\b)/m;
 /** Lines of comments are left out, because types in JSDoc are written with import() too. */
 const importsLater = /^(?!\s*(?:\*|\/\/|\/\*\*)).*\bimport(?:\s*\(|\.meta\b)/m;
@@ -220,7 +221,7 @@ const [commonJs, firstOfNode, preserve] = [1, 100, 200];
 const isDecorated = (text: string, path: string): boolean => /\.[cm]?ts$/.test(path) && /^\s*(?:export\s+)?@\w/m.test(text);
 
 /** Loading TypeScript alone takes longer than all other translations of a project. `compilerOptions`: those of the file's tsconfig.json. */
-function withDecoratorMetadataCached(
+export function withDecoratorMetadataCached(
   text: string,
   path: string,
   isNative: boolean,

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { runInNewContext } from "node:vm";
 import { build } from "esbuild";
 import { expect, it, onTestFinished } from "vitest";
-import { runPage } from "../../browser/testing/pages.ts";
+import { runPage } from "../testing/pages.ts";
 
 const modules = {
   index: 'export * from "./more.js"; export { used } from "./used.js"; export { view } from "./view.js";',
@@ -34,17 +34,17 @@ it("runs all modules of a package that declares nothing", async () => {
   expect(await linesOf(undefined)).toBe("base later more polyfill used other view index 1");
 });
 
-it("runs a module without side effects only if the page uses it, or once a statement reads it", async () => {
-  expect(await linesOf(false)).toBe("more base used index 1");
+it("runs a module without side effects only if the page uses it", async () => {
+  expect(await linesOf(false)).toBe("used index 1");
 });
 
 it("runs the modules that the package lists for their side effects", async () => {
-  expect(await linesOf(["./poly*.js"])).toBe("polyfill more base used index 1");
+  expect(await linesOf(["./poly*.js"])).toBe("polyfill used index 1");
 });
 
 it("runs a module in its usual place although it is used only later", async () => {
   const page = 'import { later } from "lib"; console.log("page"); setTimeout(() => console.log(later));';
-  expect(await linesOf(false, page)).toBe("later more index page 2");
+  expect(await linesOf(false, page)).toBe("later page 2");
 });
 
 const says = (name: string, code = ""): string => `${code} console.log("${name}");`;

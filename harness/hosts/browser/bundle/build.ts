@@ -1,0 +1,154 @@
+/**
+ * Bundles a script for the simulated browser with esbuild, as the project's own bundler would. So the same statements are left out, and the
+ * modules run in the same order. A load also makes no module objects, and calls an import directly.
+ *
+ * A bundle depends only on its entry, and run.ts gives it any global object. So the script of a worker can be another bundle.
+ */
+
+import { createHash } from "node:crypto";
+import { realpathSync, statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
+import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "../../common/cache.ts";
+import {
+  type Bundle,
+  BundleError,
+  MissingEntry,
+  type PackedProgram,
+  positionOf,
+  toSimulatedPath,
+} from "../../nodejs/modules/bundle.ts";
+import type { NodeUse } from "../../nodejs/modules/node-use.ts";
+import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
+import { ModuleFiles } from "./files.ts";
+import { globFunction } from "./glob.ts";
+import { missingNamespace, resolving, unresolved } from "./imports.ts";
+import { type Mode, referencedConfigOf } from "./project.ts";
+import { helpers, type Script, scriptHead, toScript } from "./script.ts";
+
+export interface ScriptOptions {
+  /** The project's folder. */
+  readonly root: string;
+  /** The folder from which the entry is looked up. */
+  readonly from: string;
+  /** By the name of a package or the real path of a file: the path or the package that is loaded in its place. */
+  readonly replace: Readonly<Record<string, string>>;
+  /** The global variables that each load has to itself. */
+  readonly globals: readonly string[];
+  /** A condition of the `exports` of packages. */
+  readonly mode: Mode;
+}
+
+export interface ScriptBundle extends Bundle {
+  /** The real path of the entry file. */
+  readonly entry: string;
+  /** Undefined if no module imports `seedquake/node`. */
+  readonly nodeUse: NodeUse | undefined;
+}
+
+const [javaScript, typeScript] = [
+  [".js", ".mjs", ".jsx"],
+  [".ts", ".mts", ".tsx"],
+];
+
+function buildOptions(entry: string, { from, mode }: ScriptOptions) {
+  const tsconfig = isPath(entry) ? referencedConfigOf(entry) : undefined;
+  return {
+    ...(tsconfig !== undefined && { tsconfig }),
+    entryPoints: [entry],
+    absWorkingDir: from,
+    outfile: "bundle.js",
+    write: false,
+    metafile: true,
+    bundle: true,
+    format: "esm",
+    platform: "browser",
+    target: "node20",
+    conditions: ["module", mode],
+    // A TypeScript file is preferred to what an earlier build has left beside it.
+    resolveExtensions: [...(isTypeScript(entry) ? [...typeScript, ...javaScript] : [...javaScript, ...typeScript]), ".json"],
+    jsx: "automatic",
+    define: {
+      // For a browser, esbuild would assume a value, but the role's `env` decides it only in a run.
+      "process.env.NODE_ENV": `${helpers}.env.NODE_ENV`,
+      "process.env": `${helpers}.env`,
+      "import.meta.glob": globFunction,
+    },
+    keepNames: true,
+    banner: { js: scriptHead },
+    legalComments: "none",
+    sourcemap: "external",
+    sourcesContent: false,
+    logLevel: "silent",
+  } satisfies BuildOptions;
+}
+
+/** `entry`: an absolute path, or the name of a package. @throws BundleError */
+export async function bundleScript(entry: string, given: ScriptOptions): Promise<ScriptBundle> {
+  const options = { ...given, root: realpathSync.native(given.root), from: realpathSync.native(given.from) };
+  const { root, from } = options;
+  const files = new ModuleFiles(root);
+  const { build } = await import("esbuild");
+  const { metafile, outputFiles } = await build({
+    ...buildOptions(entry, options),
+    plugins: [resolving(options), files.plugin],
+  }).catch((error: unknown) => {
+    throw explained(error, entry, from);
+  });
+  const first = Object.values(metafile.outputs).find(({ entryPoint }) => entryPoint !== undefined)!.entryPoint!;
+  checkImports(metafile, first, from);
+  const [map, code] = [".map", ".js"].map((ending) => outputFiles.find(({ path }) => path.endsWith(ending))!.text);
+  const paths = Object.fromEntries(Object.keys(metafile.inputs).map((one) => [one, toSimulatedPath(resolve(from, one), root)]));
+  const file = resolve(from, first);
+  const script = cachedScript([file, options.replace], [code!, map!, paths, from]);
+  // The hash leaves out how deep the project lies, so that it is the same on every machine.
+  const hashed = JSON.stringify([script.code.replace(/(?:\.\.\/)+/g, ""), JSON.parse(map!).mappings, options.globals]);
+  const hash = createHash("sha256").update(hashed).digest("hex").slice(0, 16);
+  const main = toSimulatedPath(file, root);
+  const packed: PackedProgram = {
+    ...{ root, entry: main, pageGlobals: options.globals, shares: false, replace: {}, listed: {}, packageFiles: {}, links: {} },
+    // Roles may share an entry and differ in their bundles.
+    sources: { [main]: { file: `${file}.${hash}.js`, kind: "script", isBundle: true, ...script } },
+  };
+  return { name: `${hash}.code.json`, text: JSON.stringify(packed), entry: file, nodeUse: files.nodeUse };
+}
+
+/** Parsing a bundle takes longer than building it. The cache has only the latest script for each `key`, because a script is large. */
+function cachedScript(key: unknown, inputs: Parameters<typeof toScript>): Script {
+  // Where seedquake runs from its sources, the rules may change at any time.
+  const build = statSync(ourBuild, { throwIfNoEntry: false })?.ctimeMs;
+  if (build === undefined) return toScript(...inputs);
+  const hash = createHash("sha256").update(JSON.stringify(inputs)).digest("hex");
+  const [folder, name] = [join(ourCacheFolder(), "translations"), ["bundled script", key, build]];
+  const known = readEntry(folder, name) as { readonly hash: string; readonly script: Script } | undefined;
+  if (known?.hash === hash) return known.script;
+  const script = toScript(...inputs);
+  writeEntry(folder, name, { hash, script });
+  return script;
+}
+
+const shown = (file: string, from: string): string => relative(process.cwd(), resolve(from, file)).replaceAll("\\", "/");
+
+/** The error to throw for a build that has failed. */
+function explained(error: unknown, entry: string, from: string): unknown {
+  const [first]: readonly Message[] = (error as Partial<BuildFailure>).errors ?? [];
+  if (first === undefined) return error;
+  const { location, text, detail } = first;
+  if (detail instanceof Error) return detail;
+  if (location === null && text.startsWith("Could not resolve"))
+    return new MissingEntry(`${entry}: there is no such file or package`);
+  const place = location === null ? entry : `${shown(location.file, from)}:${location.line}:${location.column + 1}`;
+  return new BundleError(`${place}: this cannot be bundled: ${text.charAt(0).toLowerCase()}${text.slice(1)}`);
+}
+
+/** A package that is missing is an error here only if import statements lead to it. Other code may never run. @throws BundleError */
+function checkImports({ inputs }: Metafile, entry: string, from: string): void {
+  const certain = new Set([entry]);
+  for (const file of certain)
+    for (const { kind, path, original = path } of inputs[file]?.imports ?? []) {
+      if (kind !== "import-statement") continue;
+      if (path.startsWith(`${missingNamespace}:`))
+        throw new BundleError(`${shown(file, from)}${positionOf(original, resolve(from, file))}: ${unresolved(original)}`);
+      certain.add(path);
+    }
+}

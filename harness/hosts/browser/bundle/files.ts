@@ -1,0 +1,74 @@
+/** Reads the files of a page for esbuild, and turns those that are not code into modules. */
+
+import { readFileSync } from "node:fs";
+import { dirname, relative } from "node:path";
+import type { Loader, OnLoadArgs, OnLoadResult, Plugin } from "esbuild";
+import { reportPaths } from "../../common/inputs.ts";
+import { BundleError, isOfUser, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
+import { factNamesIn, type NodeUse } from "../../nodejs/modules/node-use.ts";
+import { ownModules } from "../../nodejs/modules/own-modules.ts";
+import { isTypeScript, Resolver } from "../../nodejs/modules/resolve.ts";
+import { readCode, readWithStandIns } from "../../nodejs/modules/sources.ts";
+import { moduleSyntax, withDecoratorMetadataCached } from "../../nodejs/modules/translate.ts";
+import { wasmAsModule } from "../../nodejs/modules/wasm-imports.ts";
+import { withGlobs } from "./glob.ts";
+import { emptyModule, substitute } from "./imports.ts";
+import { urlPathOf } from "./urls.ts";
+
+const isStyle = /\.(?:css|s[ac]ss|less)$/;
+const isMedium = /\.(?:svg|png|jpe?g|gif|webp|avif|ico|woff2?|ttf|otf|mp[34]|wav|ogg|webm)$/;
+
+export class ModuleFiles {
+  readonly plugin: Plugin = {
+    name: "files",
+    setup: (build) => build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args)),
+  };
+  private readonly root: string;
+  private readonly resolver = new Resolver();
+  private readonly facts = new Set<string>();
+  private usesNode = false;
+
+  /** `root`: the real path of the project's folder. */
+  constructor(root: string) {
+    this.root = root;
+  }
+
+  /** Of the files that have been loaded. */
+  get nodeUse(): NodeUse | undefined {
+    return this.usesNode ? { facts: [...this.facts].sort() } : undefined;
+  }
+
+  private async load({ path: file, suffix, pluginData }: OnLoadArgs): Promise<OnLoadResult> {
+    if (isOfUser(file)) reportPaths([file]);
+    const query = new URLSearchParams(suffix);
+    const url = JSON.stringify(urlPathOf(toSimulatedPath(file, this.root)));
+    if (query.has("worker") || query.has("sharedworker"))
+      return { errors: [{ text: "the simulated browser has no workers; name a substitute in the role's `replace`" }] };
+    if (query.has("raw")) return { contents: readCode(file).toString(), loader: "text" };
+    // As JSON, a value serves both `import` and `require`.
+    if (query.has("url") || isMedium.test(file)) return { contents: url, loader: "json" };
+    if (isStyle.test(file)) return { contents: "module.exports = {};" };
+    if (/\.(?:json|txt)$/.test(file)) return { contents: readCode(file), loader: "default" };
+    if (file.endsWith(".node")) return { contents: 'throw new Error("a page cannot load a native add-on");' };
+    if (file.endsWith(".wasm")) {
+      const contents = wasmAsModule(readFileSync(file));
+      if (contents !== undefined) return { contents };
+      throw new BundleError(`${relative(process.cwd(), file)}: this cannot be bundled: it is not valid WebAssembly`);
+    }
+    const loader = `${isTypeScript(file) ? "ts" : "js"}${/\.[jt]sx$/.test(file) ? "x" : ""}` as Loader;
+    const text = await withGlobs(this.readScript(file), { file, loader, root: this.root });
+    // A substitute need not have the exports that the page never uses.
+    const isPartial = pluginData === substitute && moduleSyntax.test(text);
+    return { contents: isPartial ? `${text}\nexport * from "${emptyModule}";` : text, loader };
+  }
+
+  private readScript(file: string): string {
+    const text = readWithStandIns(file);
+    this.usesNode ||= file === ownModules.get("seedquake/node");
+    // The map of a package may name sources that are not installed, or that seem to be the user's.
+    if (!isOfUser(file)) return text.replace(/(?<=^\/[/*][#@] )sourceMappingURL=/gm, "");
+    for (const name of factNamesIn(text)) this.facts.add(name);
+    const isNative = this.resolver.manifestAbove(dirname(file))?.type === "module";
+    return withDecoratorMetadataCached(text, file, isNative, this.resolver.configOf(file)?.config.compilerOptions) ?? text;
+  }
+}

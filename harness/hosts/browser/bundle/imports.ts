@@ -1,0 +1,110 @@
+/** Resolves the imports of a page where that differs from esbuild: substitutes, seedquake's own modules, and packages that are missing. */
+
+import { existsSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname, join, resolve } from "node:path";
+import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild, ResolveResult } from "esbuild";
+import { BundleError } from "../../nodejs/modules/bundle.ts";
+import { ownModules } from "../../nodejs/modules/own-modules.ts";
+import { isPath, Resolver } from "../../nodejs/modules/resolve.ts";
+import type { ScriptOptions } from "./build.ts";
+import { helpers } from "./script.ts";
+
+/** That of the modules which stand for a missing one, and throw when they run. */
+export const missingNamespace = "missing";
+/** That of the modules which are made by the simulation, or are empty. */
+const providedNamespace = "provided";
+
+/** CommonJS without exports, so that each name which is imported from it is undefined. */
+export const emptyModule = "seedquake:empty";
+/** The `pluginData` of a file that is loaded in the place of another. */
+export const substitute = "substitute";
+/** The `pluginData` of our own questions to esbuild. */
+const isQuestion = "question";
+
+export function unresolved(name: string): string {
+  const sentence = `this cannot be bundled: could not resolve "${name}"`;
+  return isBuiltin(name)
+    ? `${sentence}, since a page has no modules of Node.js; install a package of that name, or name a file for it in the role's \`replace\``
+    : sentence;
+}
+
+type Options = Pick<ScriptOptions, "root" | "from" | "replace">;
+
+export function resolving(options: Options): Plugin {
+  return {
+    name: "imports",
+    setup(build) {
+      const imports = new Imports(build, options);
+      // Each call is a round trip to esbuild, and most names are relative paths.
+      const filter = Object.keys(options.replace).some(isPath) ? /^/ : /^[^.]/;
+      build.onResolve({ filter }, (args) =>
+        args.pluginData === isQuestion || args.kind === "entry-point" ? undefined : imports.find(args),
+      );
+      build.onLoad({ filter: /^/, namespace: missingNamespace }, ({ path }) => {
+        const message = JSON.stringify(`Cannot find module '${path}'`);
+        return { contents: `module.exports = {}; throw Object.assign(new Error(${message}), { code: "MODULE_NOT_FOUND" });` };
+      });
+      build.onLoad({ filter: /^/, namespace: providedNamespace }, ({ path }) => ({
+        contents: `module.exports = ${path === emptyModule ? "{}" : `${helpers}.builtin(${JSON.stringify(path)})`};`,
+      }));
+    },
+  };
+}
+
+class Imports {
+  private readonly build: PluginBuild;
+  private readonly options: Options;
+  private readonly resolver = new Resolver();
+  private readonly answers = new Map<string, Promise<ResolveResult>>();
+
+  constructor(build: PluginBuild, options: Options) {
+    this.build = build;
+    this.options = options;
+  }
+
+  /** Undefined leaves the name to esbuild, which then also knows the type of the file's package and its tsconfig.json. */
+  async find({ path: name, importer, resolveDir, kind }: OnResolveArgs): Promise<OnResolveResult | undefined> {
+    if (name.startsWith("seedquake:")) return { path: name, namespace: providedNamespace };
+    if (ownModules.has(name)) return { path: ownModules.get(name)! };
+    const byName = await this.substituteFor(name, importer);
+    if (byName !== undefined) return byName;
+    const { path, errors, external } = await this.ask(name, resolveDir, kind);
+    if (errors.length === 0 && !external) return (await this.substituteFor(path, importer)) ?? this.versionForBrowsers(path);
+    // As in Vite, "/" is the project's folder, and also the folder of its public files.
+    const { root } = this.options;
+    for (const folder of /^\/(?!\/)/.test(name) ? [root, join(root, "public")] : []) {
+      const { path, suffix, errors } = await this.ask(`.${name}`, folder, kind);
+      if (errors.length === 0) return { path, suffix };
+    }
+    return { path: name, namespace: missingNamespace };
+  }
+
+  private ask(name: string, resolveDir: string, kind: OnResolveArgs["kind"]): Promise<ResolveResult> {
+    const key = [name, resolveDir, kind].join("\0");
+    if (!this.answers.has(key)) this.answers.set(key, this.build.resolve(name, { resolveDir, kind, pluginData: isQuestion }));
+    return this.answers.get(key)!;
+  }
+
+  /** A substitute may import what it replaces. @throws BundleError */
+  private async substituteFor(nameOrFile: string, importer: string): Promise<OnResolveResult | undefined> {
+    const { replace, from } = this.options;
+    if (!Object.hasOwn(replace, nameOrFile)) return undefined;
+    const other = replace[nameOrFile]!;
+    const { path, errors } = await this.ask(other, from, "import-statement");
+    if (errors.length > 0) throw new BundleError(`\`replace\` names "${other}", which has no file for browsers`);
+    return path === importer ? undefined : { path, pluginData: substitute };
+  }
+
+  /** Vite and webpack also apply the field `browser` to a file that `exports` has chosen. */
+  private versionForBrowsers(file: string): OnResolveResult | undefined {
+    const { browser, exports, folder = "" } = this.resolver.manifestAbove(dirname(file)) ?? {};
+    if (!exports || typeof browser !== "object" || browser === null) return undefined;
+    const [, other] =
+      Object.entries(browser).find(([key]) => [file, file.replace(/\.js$/, "")].includes(resolve(folder, key))) ?? [];
+    if (other === false) return { path: emptyModule, namespace: providedNamespace };
+    const path =
+      typeof other === "string" ? [other, `${other}.js`].map((one) => resolve(folder, one)).find(existsSync) : undefined;
+    return path === undefined || path === file ? undefined : { path };
+  }
+}

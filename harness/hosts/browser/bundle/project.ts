@@ -1,0 +1,47 @@
+/** The settings that Vite takes from the files of a project. */
+
+import { statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { createFilesMatcher, getTsconfig, parseTsconfig } from "get-tsconfig";
+import { orElse } from "../../../text/or-else.ts";
+import type { Variables } from "../../../text/secrets.ts";
+import { reportPaths } from "../../common/inputs.ts";
+
+export type Mode = "production" | "development";
+
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
+/**
+ * Vite's templates have a tsconfig.json that only refers to others, which esbuild does not follow. Returns the path of the one that includes
+ * `file`, or undefined if there is no such reference.
+ */
+export function referencedConfigOf(file: string): string | undefined {
+  const nearest = orElse(() => getTsconfig(dirname(file)), null);
+  for (const reference of nearest?.config.references ?? []) {
+    const named = resolve(dirname(nearest!.path), reference.path);
+    const path = isFile(named) ? named : join(named, "tsconfig.json");
+    if (orElse(() => createFilesMatcher({ path, config: parseTsconfig(path) })(file), undefined) !== undefined) return path;
+  }
+  return undefined;
+}
+
+/** The paths of the env files in a project's folder. A later one overrides an earlier one. */
+export function envFilesIn(folder: string, mode: Mode): string[] {
+  const paths = [".env", ".env.local", `.env.${mode}`, `.env.${mode}.local`].map((name) => join(folder, name)).filter(isFile);
+  reportPaths(paths, { mayBeUntracked: true });
+  return paths;
+}
+
+/** The variables of env files that a page may see, with `$NAME`, `${NAME}` and `${NAME:-default}` expanded. */
+export function publicVariables(files: readonly Variables[]): Record<string, string> {
+  const all: Variables = Object.assign({}, ...files);
+  const expand = (name: string, outer: readonly string[]): string =>
+    (outer.includes(name) ? "" : (all[name] ?? "")).replace(
+      /\\\$|\$\{(\w+)(?::?-([^}]*))?\}|\$([A-Za-z_]\w*)/g,
+      (_, braced?: string, fallback = "", bare?: string) => {
+        const other = braced ?? bare;
+        return other === undefined ? "$" : expand(other, [...outer, name]) || fallback;
+      },
+    );
+  return Object.fromEntries(Object.keys(all).flatMap((name) => (name.startsWith("VITE_") ? [[name, expand(name, [])]] : [])));
+}

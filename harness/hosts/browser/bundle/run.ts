@@ -1,0 +1,62 @@
+/** Runs a bundle from build.ts with the globals of one load. A thread compiles it once, and loads share nothing that it has evaluated. */
+
+import { evaluateModule, refuse } from "../../nodejs/builtins/refused.ts";
+import type { Code } from "../../nodejs/modules/code.ts";
+import type { Runtime } from "../../nodejs/modules/loader.ts";
+import { memoized } from "../../nodejs/modules/memoized.ts";
+import { urlPathOf } from "./urls.ts";
+
+/** What a bundle needs of the page in which it runs. */
+export interface ScriptHost extends Pick<Runtime, "proc" | "variables" | "builtin" | "rebindWith"> {
+  readonly origin: string;
+  queueTask(work: () => void): void;
+}
+
+/** An object whose only method is the code of a module. */
+type Wrapper = Readonly<Record<string, (...args: unknown[]) => unknown>>;
+
+/** What script.ts makes a bundle call. */
+interface Helpers {
+  /** Stands for `process.env`. */
+  readonly env: object;
+  /** The `import.meta` of the module at this path. */
+  meta(path: string): object;
+  builtin(name: string): unknown;
+  module(path: string, make: () => Wrapper): Wrapper;
+  nextTask(): Promise<void>;
+  /** An import() that the bundler could not follow. */
+  importUrl(url: unknown): Promise<never>;
+  /** Stands for `Function("return this")`. */
+  returnThis(): (this: unknown) => unknown;
+}
+
+function helpersFor({ proc, variables, builtin, origin, queueTask }: ScriptHost): Helpers {
+  const mode = proc.env["NODE_ENV"];
+  const env = { MODE: mode, PROD: mode === "production", DEV: mode !== "production", SSR: false, BASE_URL: "/", ...proc.env };
+  return {
+    env: { ...proc.env },
+    meta: memoized((path) => {
+      const url = origin + urlPathOf(path);
+      return { url, env, resolve: (name: string) => new URL(name, url).href };
+    }),
+    builtin,
+    module: (path, make) => ({ run: (...args) => evaluateModule(proc, path, () => Object.values(make())[0]!(...args)) }),
+    nextTask: () => new Promise((done) => queueTask(done)),
+    importUrl: async (url) =>
+      refuse(
+        `the page imports ${JSON.stringify(String(url))} by a computed name; write the name in the call of import(), or use import.meta.glob`,
+      ),
+    returnThis: () =>
+      function () {
+        return this ?? Reflect.get(variables, "globalThis");
+      },
+  };
+}
+
+/** Resolves when the last module has run. */
+export function runBundle(code: Code, host: ScriptHost): unknown {
+  host.proc.modules++;
+  const [run, rebind] = code.compile(code.read(code.packed.entry)).bind(host.variables, {});
+  if (rebind !== undefined) host.rebindWith(rebind);
+  return (run.call(helpersFor(host)) as () => Promise<void>)();
+}
