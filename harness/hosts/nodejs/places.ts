@@ -343,9 +343,12 @@ function isInString(line: string, column: number): boolean {
 /** The first of the user's own lines in an error's stack. */
 export function lineOfError(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
-  const places = [...stackOf(error).matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Z]:).+):(\d+):\d+\)?$/gm)].flatMap(
-    // Node has already applied the source maps.
-    ([, file, line]) => (ours.test(file!) || loaded.get(file!)?.isBundle === true ? [] : [placeAt(file!, line!)]),
+  const places = [...stackOf(error).matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Z]:).+):(\d+):(\d+)\)?$/gm)].flatMap(
+    ([, file, line, column]) => {
+      // Node has applied the source maps, unless a test runner or the program formats the stacks.
+      if (loaded.get(file!)?.isBundle === true) return sourceOf(file!, Number(line), Number(column)) ?? [];
+      return ours.test(file!) ? [] : placeAt(file!, line!);
+    },
   );
   return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
 }
