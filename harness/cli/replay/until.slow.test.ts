@@ -58,9 +58,9 @@ describe("replay --until --inspect-brk", () => {
     return { ...stop, out };
   }
 
-  /** The time at which the counter's timeline first shows this text. */
-  async function timeOf(text: string): Promise<string> {
-    const { out } = await type(root, ...counter, "--until", "1s");
+  /** The time at which the timeline first shows this text. */
+  async function timeOf(text: string, run = counter): Promise<string> {
+    const { out } = await type(root, ...run, "--until", "1s");
     return `${Number.parseFloat(out.split("\n").find((line) => line.includes(text))!)}ms`;
   }
 
@@ -91,6 +91,13 @@ describe("replay --until --inspect-brk", () => {
     writeFileSync(join(folder, "echo.yaml"), "program: ./echo.cjs\nnodes: 1\nworkload: { echo: { operations: 10, within: 1s } }");
     const { place } = await debug(["replay", join(folder, "echo.yaml"), "--seed", "1", "--out", folder], "300ms");
     expect(place).toEqual([expect.stringMatching(/echo\.cjs$/), 1]);
+  });
+
+  it("pauses in a page's own source, although its bundle begins with other code", async () => {
+    const tabs = ["replay", "scenarios/apps/tabs/tabs.yaml", "--case", "correct", "--seed", "3"];
+    const [url, line] = (await debug(tabs, await timeOf("* loads", tabs))).place!;
+    expect(fileURLToPath(url)).toMatch(/apps\/tabs\/(?:page|storage)\.js$/);
+    expect(readFileSync(new URL(url), "utf8").split("\n")[line - 1]).toMatch(/^(?:export )?const /);
   });
 
   it("pauses in a file that the app loads after the moment", async () => {
