@@ -53,7 +53,8 @@ export class MappedText {
   finish(tail: string): { readonly code: string; readonly mappings: string } {
     const segments = decode(this.mappings);
     const lines = this.lines.map((text, i): Line | undefined => edited({ text, segments: segments[i] ?? [] }, this.edits.get(i)));
-    const added = (text: string): Line => ({ text: `${text}\n`, segments: [] });
+    // Without a segment of its own, a line would belong to the source before it.
+    const added = (text: string): Line => ({ text: `${text}\n`, segments: [[0]] });
     const moved = this.moves.flatMap(({ first, last, before, after }) => {
       const own = lines.slice(first, last + 1);
       lines.fill(undefined, first, last + 1);
@@ -62,7 +63,8 @@ export class MappedText {
     const all = [...lines, added(tail), ...moved].filter((line) => line !== undefined);
     return {
       code: all.map(({ text }) => text).join(""),
-      mappings: encode(all.map((line) => line.segments as SourceMapSegment[])),
+      // Node.js misreads a segment without a source at the very end.
+      mappings: `${encode(all.map((line) => line.segments as SourceMapSegment[]))};`,
     };
   }
 
