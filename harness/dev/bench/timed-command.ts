@@ -10,16 +10,19 @@ export interface TimedCommand {
   readonly elapsedSeconds: number;
 }
 
-/** Runs `seedquake run` with one worker in this folder. `prefix`: a command that starts it, such as taskset. `checkout`: whose build it is. */
+/**
+ * Runs `seedquake run` with one worker in this folder. `prefix`: a command that starts it, such as taskset. `checkout`: whose build it is.
+ * `node`: the binary of Node.js and its flags.
+ */
 export function timeRun(
   folder: string,
   args: readonly string[],
   prefix: readonly string[] = [],
   checkout = ".",
-  nodeFlags: readonly string[] = [],
+  node: readonly string[] = [process.execPath],
 ): TimedCommand {
   const cli = resolve(checkout, "dist/harness/cli.js");
-  const command = [...prefix, process.execPath, ...nodeFlags, cli, "run", "--workers", "1", ...args];
+  const command = [...prefix, ...node, cli, "run", "--workers", "1", ...args];
   const env = { ...process.env, LC_ALL: "C", TIMEFORMAT: "%U %S %R" };
   const { status, stdout, stderr } = spawnSync("bash", ["-c", 'time "$@"', "-", ...command], {
     cwd: folder,

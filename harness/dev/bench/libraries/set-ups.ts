@@ -1,27 +1,42 @@
-/** Three libraries under test, as a user has set them up. Their files are outside data, and are copied unchanged. */
+/** Libraries under test, as a user has set them up. The files of the devices are outside data, and those of the pages are fixtures of our tests. */
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { installSet } from "../../testing/packages.ts";
+import { installSet, type PackageSet, packageSets, syncLibrarySet } from "../../testing/packages.ts";
 
-export const setUpsFolder = "../shared/reference/prototypes/sync-libraries";
+const setUpsFolder = "../shared/reference/prototypes/sync-libraries";
 
 export interface SetUp {
   readonly title: string;
-  /** Runs a corrected version of the library, so that every run goes to its end. */
-  readonly scenario: string;
+  /** The file of a scenario that passes, so that every run goes to its end, and the arguments that select its case. */
+  readonly scenario: readonly string[];
   readonly runs: number;
+  /** For a page: the folder of its files among the fixtures, and its packages. */
+  readonly fixture?: readonly [folder: string, packages: PackageSet];
 }
+
+const tabs = ["tabs/glue", packageSets.latestTabs] as const;
 
 /** By the names of their folders. */
 export const setUps: Readonly<Record<string, SetUp>> = {
-  sharedb: { title: "ShareDB", scenario: "twin-latest.yaml", runs: 300 },
-  rxdb: { title: "RxDB", scenario: "twin-fixed.yaml", runs: 100 },
-  mqtt: { title: "MQTT.js", scenario: "twin-patched.yaml", runs: 100 },
+  sharedb: { title: "ShareDB, devices", scenario: ["twin-latest.yaml"], runs: 300 },
+  rxdb: { title: "RxDB, devices", scenario: ["twin-fixed.yaml"], runs: 100 },
+  mqtt: { title: "MQTT.js, devices", scenario: ["twin-patched.yaml"], runs: 100 },
+  "tanstack-page": { title: "TanStack, page", scenario: ["tanstack-offline.yaml", "--case", "outbox"], runs: 100, fixture: tabs },
+  "yjs-page": { title: "Yjs, page", scenario: ["tabs.yaml"], runs: 50, fixture: ["sync-libraries/yjs", syncLibrarySet("yjs")] },
+  "broadcast-page": { title: "broadcast-channel, page", scenario: ["broadcast-channel.yaml"], runs: 200, fixture: tabs },
+  "tldraw-page": { title: "tldraw, page", scenario: ["tldraw.yaml", "--case", "loading"], runs: 50, fixture: tabs },
 };
 
 /** Copies a set-up to `folder` and installs its packages, unless that was done before. */
 export function install(name: string, folder: string): void {
+  const { fixture } = setUps[name]!;
+  if (fixture !== undefined) {
+    if (!existsSync(join(folder, "node_modules"))) installSet(fixture[1], folder);
+    cpSync(join("harness/dev/testing/fixtures/packages", fixture[0]), folder, { recursive: true });
+    return;
+  }
+  if (!existsSync(setUpsFolder)) throw new Error(`the part ${name} needs outside data, which is not in ${setUpsFolder}`);
   const source = join(setUpsFolder, name);
   if (!existsSync(join(folder, "node_modules"))) {
     const command = ["npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "--legacy-peer-deps"] as const;
