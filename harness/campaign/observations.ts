@@ -2,14 +2,13 @@
 
 import { unracedWrites } from "../check/coverage.ts";
 import { classOf } from "../observations/allow.ts";
-import type { Classified } from "../observations/notes.ts";
-import type { CountedObservation, Observation } from "../observations/observation.ts";
+import type { Observation } from "../observations/observation.ts";
 import { neverSucceeded } from "../run/metrics/operation-kinds.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { claimsWithoutFaults, untestedRejoin } from "./claims.ts";
 import { campaignKindOf } from "./kinds.ts";
 import { uncheckedResponses } from "./rules/checks.ts";
-import type { Ending } from "./rules/rule.ts";
+import type { CampaignObservation, Ending } from "./rules/rule.ts";
 import { limitsWithoutValue, unfinishedChanges } from "./tested.ts";
 import type { CampaignTotals } from "./totals.ts";
 import { uncheckedWork } from "./unchecked-work.ts";
@@ -32,8 +31,6 @@ const finders: readonly ((prepared: Prepared, totals: CampaignTotals, ending: En
 function isSearch({ scenario }: Prepared, { asked }: Ending): boolean {
   return scenario.explicit === undefined && scenario.regression !== true && asked !== 1;
 }
-
-export type CampaignObservation = Classified & CountedObservation;
 
 /** Those of the most runs come first. */
 export function observationsOf(prepared: Prepared, totals: CampaignTotals, ending: Ending): CampaignObservation[] {

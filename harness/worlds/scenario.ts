@@ -257,7 +257,7 @@ export interface Scenario {
   /** The minimum share of planned operations that must get a response (ok or fail) over the campaign, in ppm. */
   readonly require: {
     readonly answeredPpm: number;
-    /** With the workload `api`: the minimum share of write operations that must be exercised, in ppm; default half. */
+    /** With the workload `api`: the minimum share of write operations that must be exercised, in ppm; by default all. */
     readonly exercisedPpm?: number;
   };
   /** Goals of the protocol that the campaign must have reached. */

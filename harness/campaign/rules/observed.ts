@@ -3,8 +3,7 @@
 import { withExample } from "../../observations/observation.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
-import type { CampaignObservation } from "../observations.ts";
-import type { Objection, Rule } from "./rule.ts";
+import type { CampaignObservation, Objection, Rule } from "./rule.ts";
 
 const maxTexts = 3;
 

@@ -1,8 +1,9 @@
 /** The form of the rules that decide a campaign's verdict. */
 
 import type { Code } from "../../codes.ts";
+import type { Classified } from "../../observations/notes.ts";
+import type { CountedObservation } from "../../observations/observation.ts";
 import type { Prepared } from "../../run/prepared.ts";
-import type { CampaignObservation } from "../observations.ts";
 import type { CampaignTotals } from "../totals.ts";
 
 /** How a campaign has ended. */
@@ -14,6 +15,8 @@ export interface Ending {
   /** The first seed. Default: 1. */
   readonly baseSeed?: number;
 }
+
+export type CampaignObservation = Classified & CountedObservation;
 
 export interface Objection {
   /** Absent for a violation that `seedquake explain` does not know. */

@@ -142,7 +142,7 @@ describe("the package", () => {
     const flags = ["--global", "--prefix", prefix, "--prefer-offline", "--no-audit", "--no-fund"];
     const install = type(folder, "npm", "install", ...flags, join(folder, packed!.filename));
     if (unreachable.test(install.out)) test.skip("npm could not reach its registry"); // Nothing was installed.
-    if (lacks("python3") || lacks("redis-server")) test.skip("python3 or redis-server is not installed");
+    if (lacks("python3") || lacks("redis-server")) test.skip("python3 or redis-server is not installed"); // `lacks` has said how to install it.
     writeFiles(shop, {
       "requirements.txt": "redis",
       "public/api/v1/openapi.json": '{ "openapi": "3.1.0", "paths": {} }',
