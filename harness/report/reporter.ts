@@ -77,10 +77,8 @@ export interface Setting extends MissingPartSink, FolderUse {
   readonly recordOf?: (origin: Scenario, failure: Failure) => FailureRecord | undefined;
   /** What the baseline knows of this suite; absent without one. */
   readonly baseline?: BaselineComparison;
-  /**
-   * The working directory relative to the repository root, such as "tools/sim/". CI servers expect paths from the root.
-   */
-  readonly prefix?: string;
+  /** Returns the path of a file from the root of the repository, which CI servers expect. */
+  readonly fromRoot?: (file: string) => string;
   /** How many runs on real processes are kept, for each scenario and verdict. Default: all. */
   readonly maxLiveRuns?: number;
   /** The lowest level written to run.log. Default: "debug", which includes everything. */

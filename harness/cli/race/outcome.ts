@@ -5,12 +5,12 @@ import { codeOf } from "../../campaign/verdict.ts";
 import type { Setting } from "../../report/index.ts";
 import type { SuiteResult } from "../../web/test-suites/result.ts";
 import { workloads } from "../../web/workloads.ts";
-import { ciPrefix } from "../run/ci.ts";
+import { pathsFromRoot } from "../run/ci.ts";
 import { setting } from "../setting.ts";
 import { exit, noteProblem } from "../terminal.ts";
 
 export function raceSetting(out: string): Setting {
-  return { ...setting({ protocols: [], faults: [], workloads }, out), prefix: ciPrefix(process.env) };
+  return { ...setting({ protocols: [], faults: [], workloads }, out), fromRoot: pathsFromRoot(process.env) };
 }
 
 /** `failing`: the failures that no baseline lists. It also records the codes to be explained. */

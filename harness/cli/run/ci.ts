@@ -1,7 +1,7 @@
 /** Output for CI servers beside the log. The environment shows which server it is. */
 
 import { appendFileSync, existsSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import type { Suite } from "../../campaign/campaign.ts";
 import { maskOutput } from "../../project/output-mask.ts";
 import { markdown, type Setting } from "../../report/index.ts";
@@ -14,12 +14,12 @@ function checkoutOf(folder: string): string | undefined {
   return dirname(folder) === folder ? undefined : checkoutOf(dirname(folder));
 }
 
-/** The path from the root of the repository to the working directory: "" or "tools/sim/". */
-export function ciPrefix(env: Environment, here = process.cwd()): string {
-  const root = env["GITHUB_WORKSPACE"] ?? env["CI_PROJECT_DIR"] ?? checkoutOf(here);
-  if (root === undefined || root === "") return "";
-  const below = relative(root, here).replaceAll("\\", "/");
-  return below === "" || below.startsWith("..") || below.startsWith("/") ? "" : `${below}/`;
+/** Returns a function that gives the path of a file from the root of the repository, or from `here` if that lies outside any. */
+export function pathsFromRoot(env: Environment, here = process.cwd()): (file: string) => string {
+  const stated = env["GITHUB_WORKSPACE"] || env["CI_PROJECT_DIR"] || checkoutOf(here) || here;
+  const below = relative(stated, here);
+  const root = below.startsWith("..") || isAbsolute(below) ? here : stated;
+  return (file) => relative(root, resolve(here, file)).replaceAll("\\", "/");
 }
 
 /** Writes the job summary on GitHub. If that fails, the run itself does not fail. */

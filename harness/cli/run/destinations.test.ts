@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ciPrefix } from "./ci.ts";
+import { pathsFromRoot } from "./ci.ts";
 import { destinations } from "./destinations.ts";
 
 const shown = (words: readonly string[], env: Readonly<Record<string, string>> = {}) => {
@@ -46,16 +46,20 @@ describe("--reporter", () => {
   });
 });
 
-it("names files from the root of the repository that a CI server states", () => {
-  expect(ciPrefix({}, "/repo/tools")).toBe("");
-  expect(ciPrefix({ GITHUB_WORKSPACE: "/repo" }, "/repo")).toBe("");
-  expect(ciPrefix({ GITHUB_WORKSPACE: "/repo" }, "/repo/tools/sim")).toBe("tools/sim/");
-  expect(ciPrefix({ CI_PROJECT_DIR: "/repo" }, "/elsewhere")).toBe("");
+it.each([
+  [{}, "/repo/tools", "a.yaml", "a.yaml"],
+  [{ GITHUB_WORKSPACE: "/repo" }, "/repo", "./a.yaml", "a.yaml"],
+  [{ GITHUB_WORKSPACE: "/repo" }, "/repo/tools/sim", "a.yaml", "tools/sim/a.yaml"],
+  [{ CI_PROJECT_DIR: "/repo" }, "/repo/tools/sim", "/repo/tools/sim/a.yaml", "tools/sim/a.yaml"],
+  [{ CI_PROJECT_DIR: "/repo" }, "/repo/tools/sim", "../a.yaml", "tools/a.yaml"],
+  [{ CI_PROJECT_DIR: "/repo" }, "/elsewhere", "a.yaml", "a.yaml"],
+])("names files from the root of the repository that a CI server states: %j in %s, %s", (env, here, file, expected) => {
+  expect(pathsFromRoot(env, here)(file)).toBe(expected);
 });
 
 it("names files from the root of the checkout elsewhere", () => {
   const root = mkdtempSync(join(tmpdir(), "seedquake-checkout-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, ".git"));
-  expect(ciPrefix({}, join(root, "tools", "sim"))).toBe("tools/sim/");
+  expect(pathsFromRoot({}, join(root, "tools", "sim"))("a.yaml")).toBe("tools/sim/a.yaml");
 });

@@ -12,7 +12,7 @@ import { readCurrent } from "../studies/measured.ts";
 import { out } from "../terminal.ts";
 import { announcer } from "./announce.ts";
 import type { PreparedBuildGroup } from "./build-groups.ts";
-import { ciPrefix } from "./ci.ts";
+import { pathsFromRoot } from "./ci.ts";
 import { EarlyReports, maxLiveRuns } from "./early-reports.ts";
 import type { RunFlags } from "./flags.ts";
 import { catchInterrupts, type Interrupts } from "./interrupts.ts";
@@ -89,7 +89,7 @@ function openJournalsOf(opened: OpenedCommand): Journals {
 
 async function openReporting({ flags, groups, gate }: OpenedCommand): Promise<Reporting> {
   const ofFlags = {
-    prefix: ciPrefix(process.env),
+    fromRoot: pathsFromRoot(process.env),
     ...(flags.logLevel !== undefined && { logLevel: flags.logLevel }),
     ...(flags.verbose === true && { verbose: true }),
     ...(flags.time !== undefined && { maxLiveRuns }),

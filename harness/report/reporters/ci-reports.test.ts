@@ -3,12 +3,12 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { everything, failure, scenario, setting, suite, valid, violated, withBaseline } from "../testing/sample.ts";
 import { dotsReporter } from "./dots.ts";
-import { fromRoot, github } from "./github.ts";
+import { github } from "./github.ts";
 import { codeQuality } from "./gitlab.ts";
 import { markdown } from "./markdown.ts";
 import { tap } from "./tap.ts";
@@ -31,11 +31,9 @@ describe("GitHub's annotations", () => {
   });
 
   it("name files from the root of the repository", () => {
-    expect(github(suiteOf(violated), { ...setting, prefix: "tools/sim/" })).toContain("file=tools/sim/scenarios/mutants/");
-  });
-
-  it.each([resolve("scenarios/a.yaml"), "./scenarios/a.yaml", "../sim/scenarios/a.yaml"])("do so for the path %s", (file) => {
-    expect(fromRoot(file, { prefix: "tools/sim/" })).toBe("tools/sim/scenarios/a.yaml");
+    expect(github(suiteOf(violated), { ...setting, fromRoot: (file) => `tools/sim/${file}` })).toContain(
+      "file=tools/sim/scenarios/mutants/",
+    );
   });
 
   it("list errors first, because GitHub shows only ten per step", () => {

@@ -1,6 +1,5 @@
 /** Annotations of GitHub's workflows: a line of the log for each scenario that went wrong, shown at its line in the pull request. */
 
-import { isAbsolute, posix, relative } from "node:path";
 import { describeBaselineEntry } from "../../campaign/baseline/index.ts";
 import type { Campaign, Failure, SkippedScenario, Suite } from "../../campaign/campaign.ts";
 import { visible, withoutCommands } from "../../text/data.ts";
@@ -48,9 +47,8 @@ function commandOf(status: Standing): Command {
 }
 
 /** Makes a path relative to the repository root, as CI servers expect. */
-export function fromRoot(file: string, { prefix = "" }: Pick<Setting, "prefix">): string {
-  const fromHere = isAbsolute(file) ? relative(process.cwd(), file).replaceAll("\\", "/") : file;
-  return posix.join(prefix, fromHere);
+export function fromRoot(file: string, setting: Pick<Setting, "fromRoot">): string {
+  return setting.fromRoot?.(file) ?? file;
 }
 
 function describeFailure(failure: Failure, reported: ReportedRun, setting: Setting): string {

@@ -4,7 +4,13 @@
  */
 
 import type { Tab } from "../tab.ts";
-import type { Transaction } from "./transaction.ts";
+
+/** What the watchdog needs from a transaction. */
+interface Transaction {
+  readonly progress: number;
+  blockers(): Transaction[];
+  timeOut(waiting: Transaction): void;
+}
 
 const periodMs = 20_000;
 const maxStrikes = 3;
