@@ -28,3 +28,10 @@ it("copies plain data as structuredClone does", () => {
   expect([one === other, one === shared]).toEqual([true, false]);
   for (const part of [() => {}, Symbol(), new Proxy({}, {})]) expect(() => clone({ part })).toThrow("could not be cloned");
 });
+
+it("refuses the objects of the platform that a browser refuses, also inside others", () => {
+  for (const part of [new URL("http://a/"), new Headers(), new AbortController().signal, new Event("x")])
+    for (const value of [part, { list: [part] }, new Map([[1, part]])])
+      expect(() => clone(value)).toThrow(expect.objectContaining({ name: "DataCloneError" }));
+  expect(clone(Object.assign(new Error("x"), { response: new Response() }))).toEqual(new Error("x"));
+});

@@ -11,7 +11,25 @@ export function clone(value: unknown): unknown {
   const plain = copyPlain(value, new Set());
   if (plain !== notPlain) return plain;
   const copy: unknown = structuredClone(value);
+  refusePlatformObjects(value, new Set());
   return losesFiles ? restoreFiles(value, copy, new Map()) : copy;
+}
+
+/** Node.js writes these classes in JavaScript, and some versions copy their instances as empty objects. It calls no getter. */
+function refusePlatformObjects(value: unknown, seen: Set<unknown>): void {
+  if (typeof value !== "object" || value === null || seen.has(value) || ArrayBuffer.isView(value)) return;
+  seen.add(value);
+  const type = [URL, URLSearchParams, Headers, Request, Response, FormData, AbortController, EventTarget, Event].find(
+    (one) => value instanceof one,
+  );
+  if (type !== undefined) throw new DOMException(`${type.name} object could not be cloned.`, "DataCloneError");
+  // The properties of an error, a file or a key are not copied.
+  if (Object.prototype.toString.call(value).search(/ (?:Object|Array|Map|Set)]/) < 0) return;
+  const parts =
+    value instanceof Map || value instanceof Set
+      ? [...value.entries()].flat()
+      : Object.keys(value).map((key): unknown => Object.getOwnPropertyDescriptor(value, key)?.value);
+  for (const part of parts) refusePlatformObjects(part, seen);
 }
 
 const notPlain = Symbol("not plain");

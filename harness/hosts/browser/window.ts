@@ -145,7 +145,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
     ...eventClasses,
     EventTarget: createEventTarget(),
     ...lockClasses,
-    ...createTimers(load),
+    ...createTimers(load, window),
     ...createWebStorage(load, window),
     ...createIndexedDb(load),
     ...createMessaging(load, window),

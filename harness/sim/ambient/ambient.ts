@@ -29,6 +29,7 @@ type Implementation = (ambient: Ambient, args: unknown[], real: RealCall, self: 
 const usualBytes = 65_536;
 
 const clear: Implementation = ({ timers }, [handle], real) => timers.clear(handle, real);
+const clearTimer: Implementation = ({ timers }, [handle], real) => timers.clearTimer(handle, real);
 const print: Implementation = (ambient, args) => ambient.print(args);
 const stamped: Implementation = (ambient, args, real) => {
   const event = real(...args) as object;
@@ -123,8 +124,8 @@ const implementations: Readonly<Record<string, Implementation>> = {
     typeof callback === "function" ? timers.timeout("setInterval", callback as RealCall, ms, args) : real(callback),
   setImmediate: ({ timers }, [callback, ...args], real) =>
     typeof callback === "function" ? timers.immediate(callback as RealCall, args) : real(callback),
-  clearTimeout: clear,
-  clearInterval: clear,
+  clearTimeout: clearTimer,
+  clearInterval: clearTimer,
   clearImmediate: clear,
   "timers.setTimeout": ({ timers }, [ms, value, options]) =>
     waitFor((done) => timers.timeout("setTimeout", done, ms, [value]), options),

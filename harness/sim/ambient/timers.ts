@@ -122,6 +122,11 @@ export class AmbientTimers {
     else real(own);
   }
 
+  /** As in Node.js, `clearTimeout` and `clearInterval` leave an immediate alone. */
+  clearTimer(handle: unknown, real: RealCall): void {
+    if (!(handle instanceof Immediate)) this.clear(handle, real);
+  }
+
   private create(name: Wakeup["name"], callback: RealCall, args: unknown[], delayMs: number | undefined): Handle {
     this.incarnation.checkNotInspected(name);
     const { node, deps } = this.incarnation;

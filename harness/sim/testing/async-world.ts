@@ -8,14 +8,14 @@ import { buildWith, ms, records, type Setup } from "./world.ts";
 
 export type Nodes = Record<string, (ctx: Context) => Partial<Node<{ type: string; [field: string]: unknown }>>>;
 
-/** Runs for one second. `plan` may schedule faults. */
-export function runNow(nodes: Nodes, plan: (cluster: Cluster) => void = () => {}, setup: Setup = {}): Cluster {
+/** Runs for `forMs`. `plan` may schedule faults. */
+export function runNow(nodes: Nodes, plan: (cluster: Cluster) => void = () => {}, setup: Setup = {}, forMs = 1_000): Cluster {
   const cluster = buildWith((ctx, id) => nodes[id]!(ctx) as Node, Object.keys(nodes), setup);
   const releases = [setGuards(), cluster.watchPromises()];
   try {
     plan(cluster);
     cluster.boot();
-    cluster.runUntil(ms(1_000));
+    cluster.runUntil(ms(forMs));
   } finally {
     for (const release of releases) release();
   }
@@ -25,8 +25,12 @@ export function runNow(nodes: Nodes, plan: (cluster: Cluster) => void = () => {}
 export const run = (...args: Parameters<typeof runNow>): Promise<Cluster> => inMacrotask(() => runNow(...args));
 
 /** Runs one node that has only `onStart`. */
-export const alone = (onStart: (ctx: Context) => unknown, plan?: (cluster: Cluster) => void, setup?: Setup): Promise<Cluster> =>
-  run({ n1: (ctx) => ({ onStart: () => onStart(ctx) }) }, plan, setup);
+export const alone = (
+  onStart: (ctx: Context) => unknown,
+  plan?: (cluster: Cluster) => void,
+  setup?: Setup,
+  forMs?: number,
+): Promise<Cluster> => run({ n1: (ctx) => ({ onStart: () => onStart(ctx) }) }, plan, setup, forMs);
 
 /** The lines of the log, each after its time in ms. */
 export const logs = (cluster: Cluster): string[] =>

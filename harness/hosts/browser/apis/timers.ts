@@ -57,6 +57,7 @@ class ThrottledQueue {
 
 class Timers {
   private readonly load: PageLoad;
+  private readonly global: object;
   /** By id. A timer that waits for the next wake-up of a hidden tab keeps its last task. */
   private readonly active = new Map<number, Task>();
   private readonly throttled: ThrottledQueue;
@@ -65,8 +66,9 @@ class Timers {
   private lastId = 0;
   private nesting = 0;
 
-  constructor(load: PageLoad) {
+  constructor(load: PageLoad, global: object) {
     this.load = load;
+    this.global = global;
     this.throttled = new ThrottledQueue(load);
     this.intensive = new ThrottledQueue(load);
     this.hiddenSinceMs = load.machine.elapsed();
@@ -87,7 +89,7 @@ class Timers {
       });
       if (repeats) this.set(handler, timeout, args, true, id);
       else active.delete(id);
-      if (typeof handler === "function") (handler as Callback)(...args);
+      if (typeof handler === "function") Reflect.apply(handler, this.global, args);
     };
     const isDeep = depth > maxNesting;
     const delayMs = isDeep ? Math.max(askedMs, nestedMs) : askedMs;
@@ -146,15 +148,29 @@ function createFrames(load: PageLoad): Record<string, unknown> {
   };
 }
 
-export function createTimers(load: PageLoad): Record<string, unknown> {
-  const timers = new Timers(load);
+/** Makes functions refuse to be called as methods of any object but `global`, as a browser's do. */
+function onlyOn(global: object, functions: Record<string, unknown>): Record<string, unknown> {
+  const checked = ([name, call]: [string, unknown]): [string, unknown] => [
+    name,
+    function (this: unknown, ...args: unknown[]): unknown {
+      // The built program is not in strict mode, so a plain call has the real global object as its receiver.
+      if (this != null && this !== global && this !== globalThis) throw new TypeError("Illegal invocation");
+      return (call as Callback)(...args);
+    },
+  ];
+  return Object.fromEntries(Object.entries(functions).map(checked));
+}
+
+/** `global`: the receiver of the callbacks. */
+export function createTimers(load: PageLoad, global: object): Record<string, unknown> {
+  const timers = new Timers(load, global);
   const clear = (id: unknown): void => timers.clear(id);
   // No time passes during a task, so a loop that works until the deadline must see it come closer.
   const idle = (callback: Callback) => (): void => {
     let remainingMs = 50;
     callback({ didTimeout: false, timeRemaining: () => (remainingMs = Math.max(0, remainingMs - 1)) });
   };
-  return {
+  return onlyOn(global, {
     setTimeout: (handler: unknown, timeout?: unknown, ...args: unknown[]) => timers.set(handler, timeout, args, false),
     setInterval: (handler: unknown, timeout?: unknown, ...args: unknown[]) => timers.set(handler, timeout, args, true),
     clearTimeout: clear,
@@ -162,5 +178,5 @@ export function createTimers(load: PageLoad): Record<string, unknown> {
     requestIdleCallback: (callback: Callback) => timers.set(idle(callback), 1 + load.random() * frameMs, [], false),
     cancelIdleCallback: clear,
     ...createFrames(load),
-  };
+  });
 }

@@ -34,6 +34,8 @@ type Callback = (...args: unknown[]) => void;
 
 /** What setTimeout and setInterval return. */
 class Timeout {
+  /** Packages read this field of Node's timers. */
+  _idleTimeout: number;
   private readonly proc: AppProcess;
   private readonly ms: number;
   private readonly run: () => void;
@@ -48,6 +50,7 @@ class Timeout {
     this.proc = proc;
     this.numbers = numbers;
     this.ms = ms;
+    this._idleTimeout = ms;
     this.run = proc.inContext(forLineOfNow(run));
     this.repeats = repeats;
     this.set();
@@ -83,6 +86,7 @@ class Timeout {
 
   close(): this {
     this.isClosed = true;
+    this._idleTimeout = -1;
     this.task?.cancel();
     this.task = undefined;
     this.forget();
@@ -197,12 +201,18 @@ export function makeTimers(proc: AppProcess): { readonly timers: Timers; readonl
     const found = timer instanceof Timeout ? timer : timer == null ? undefined : numbers.get(Number(timer));
     found?.close();
   };
+  const immediates = new WeakSet<object>();
+  const clearTimer = (timer: unknown): void => void (immediates.has(timer as object) || clear(timer));
   const timers: Timers = {
     setTimeout: (run, ms, ...args) => make(run, delay(ms), args, false),
     setInterval: (run, ms, ...args) => make(run, delay(ms), args, true),
-    setImmediate: (run, ...args) => make(run, immediateMs(), args, false),
-    clearTimeout: clear,
-    clearInterval: clear,
+    setImmediate(run, ...args) {
+      const immediate = make(run, immediateMs(), args, false);
+      immediates.add(immediate);
+      return immediate;
+    },
+    clearTimeout: clearTimer,
+    clearInterval: clearTimer,
     clearImmediate: clear,
   };
 
