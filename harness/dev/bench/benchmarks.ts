@@ -7,7 +7,7 @@ export const benchmarks: Readonly<Record<string, string>> = {
   api: "the races that are found in twelve small back ends, and false violations in correct ones",
   simulation: "the simulator's events and runs per second",
   async: "the speed of a protocol with async handlers, compared with its synchronous twin",
-  libraries: "the speed of ShareDB, RxDB and MQTT.js, the library's share of it, and the time to shrink a failure",
+  libraries: "the speed of libraries in devices and pages, the library's share of it, and the time to shrink a failure",
   peers: "the simulator's speed, compared with turmoil, madsim and Stateright",
   check: "the time to check histories of up to a million operations",
   stories: "how many stories of mutants show the faulty step",

@@ -22,7 +22,12 @@ export const setUps: Readonly<Record<string, SetUp>> = {
   sharedb: { title: "ShareDB, devices", scenario: ["twin-latest.yaml"], runs: 300 },
   rxdb: { title: "RxDB, devices", scenario: ["twin-fixed.yaml"], runs: 100 },
   mqtt: { title: "MQTT.js, devices", scenario: ["twin-patched.yaml"], runs: 100 },
-  "tanstack-page": { title: "TanStack, page", scenario: ["tanstack-offline.yaml", "--case", "outbox"], runs: 100, fixture: tabs },
+  "tanstack-page": {
+    title: "TanStack, page",
+    scenario: ["tanstack-offline.yaml", "--case", "outbox"],
+    runs: 100,
+    fixture: ["tabs/glue", packageSets.fixedTabs],
+  },
   "yjs-page": { title: "Yjs, page", scenario: ["tabs.yaml"], runs: 50, fixture: ["sync-libraries/yjs", syncLibrarySet("yjs")] },
   "broadcast-page": { title: "broadcast-channel, page", scenario: ["broadcast-channel.yaml"], runs: 200, fixture: tabs },
   "tldraw-page": { title: "tldraw, page", scenario: ["tldraw.yaml", "--case", "loading"], runs: 50, fixture: tabs },
