@@ -25,7 +25,7 @@ export const setUps: Readonly<Record<string, SetUp>> = {
   "tanstack-page": {
     title: "TanStack, page",
     scenario: ["tanstack-offline.yaml", "--case", "outbox"],
-    runs: 100,
+    runs: 60,
     fixture: ["tabs/glue", packageSets.fixedTabs],
   },
   "yjs-page": { title: "Yjs, page", scenario: ["tabs.yaml"], runs: 50, fixture: ["sync-libraries/yjs", syncLibrarySet("yjs")] },
