@@ -22,17 +22,11 @@ import type { NodeUse } from "../../nodejs/modules/node-use.ts";
 import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
-import { missingNamespace, resolving, unresolved } from "./imports.ts";
+import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
 import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 
-export interface ScriptOptions {
-  /** The project's folder. */
-  readonly root: string;
-  /** The folder from which the entry is looked up. */
-  readonly from: string;
-  /** By the name of a package or the real path of a file: the path or the package that is loaded in its place. */
-  readonly replace: Readonly<Record<string, string>>;
+export interface ScriptOptions extends ImportOptions {
   /** The global variables that each load has to itself. */
   readonly globals: readonly string[];
   /** A condition of the `exports` of packages. */

@@ -7,7 +7,6 @@ import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild, ResolveResult
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isPath, Resolver } from "../../nodejs/modules/resolve.ts";
-import type { ScriptOptions } from "./build.ts";
 import { helpers } from "./script.ts";
 
 /** That of the modules which stand for a missing one, and throw when they run. */
@@ -29,9 +28,16 @@ export function unresolved(name: string): string {
     : sentence;
 }
 
-type Options = Pick<ScriptOptions, "root" | "from" | "replace">;
+export interface ImportOptions {
+  /** The project's folder. */
+  readonly root: string;
+  /** The folder from which the entry is looked up. */
+  readonly from: string;
+  /** By the name of a package or the real path of a file: the path or the package that is loaded in its place. */
+  readonly replace: Readonly<Record<string, string>>;
+}
 
-export function resolving(options: Options): Plugin {
+export function resolving(options: ImportOptions): Plugin {
   return {
     name: "imports",
     setup(build) {
@@ -54,11 +60,11 @@ export function resolving(options: Options): Plugin {
 
 class Imports {
   private readonly build: PluginBuild;
-  private readonly options: Options;
+  private readonly options: ImportOptions;
   private readonly resolver = new Resolver();
   private readonly answers = new Map<string, Promise<ResolveResult>>();
 
-  constructor(build: PluginBuild, options: Options) {
+  constructor(build: PluginBuild, options: ImportOptions) {
     this.build = build;
     this.options = options;
   }
