@@ -42,8 +42,9 @@ async function explain(words: readonly string[]): Promise<number> {
     return exit.asExpected;
   }
   const ofCodes = words.map((word) => explainCode(word.toLowerCase(), explanations));
-  const allMeanings = meaningsByName(await catalogueFrom(registry));
   const name = words.join(" ");
+  // No check or key has a space in its name, and building the list takes longer than the rest of the command.
+  const allMeanings = /\s/.test(name) ? new Map<string, Meaning[]>() : meaningsByName(await catalogueFrom(registry));
   const meanings = (allMeanings.get(name) ?? []).map((meaning) => formatMeaning(name, meaning));
   const texts = ofCodes.includes(undefined)
     ? [...meanings, ...findExplanations(name, explanations, meanings.length > 0)]
