@@ -139,12 +139,13 @@ export function nameLines(
 ): () => void {
   isTraced = false;
   const promises = attributeWork(loop);
-  findSitesWith(() => {
+  const findSite = (): string | undefined => {
     if (!hasUserCode) return withInput(undefined, loop());
     isTraced = true;
     promises.follow();
     return withInput(lineWithCallers() ?? earlier(), loop());
-  });
+  };
+  findSitesWith(findSite, hasUserCode ? userLinesNow : undefined);
   return () => {
     promises.stop();
     findSitesWith(undefined);
@@ -168,11 +169,15 @@ export function lineNow(): string | undefined {
   return (follower && askingLines(deepest)[0]?.text) ?? lineOnStack();
 }
 
+/** The user's lines on the stack, the innermost first. */
+function userLinesNow(): string[] {
+  const frames = captureStack(userLinesNow, deepest, (_error, all) => all);
+  return [...new Set(frames.map(placeOf).flatMap((place) => (place?.isPackage === false ? place.text : [])))];
+}
+
 /** The user's lines on the stack that have led to the innermost one, joined by `callerMark`. diagnostics/callers.ts chooses one of them. */
 export function callersNow(): string | undefined {
-  const frames = captureStack(callersNow, deepest, (_error, all) => all);
-  const lines = frames.map(placeOf).flatMap((place) => (place?.isPackage === false ? place.text : []));
-  return [...new Set(lines)].slice(1, maxLines).join(callerMark) || undefined;
+  return userLinesNow().slice(1, maxLines).join(callerMark) || undefined;
 }
 
 /** Separates a line from those of its callers, which handler-lines.ts takes off again. */

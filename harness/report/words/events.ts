@@ -299,3 +299,12 @@ function describeOccasion(operation: string): string {
 export function isTimeoutNote({ event }: RecordOf<"log">): boolean {
   return event?.kind === "uncaught" || event?.kind === "awaited-later";
 }
+
+/** The caller of a write to the disk, if its line is in a helper that other lines call too. */
+export function callerOfSharedWrite(trace: readonly TraceRecord[], write: TraceRecord): string | undefined {
+  const callerOf = (one: TraceRecord): string | undefined =>
+    one.kind === "write" || one.kind === "append" ? one.caller : undefined;
+  const caller = callerOf(write);
+  if (caller === undefined) return undefined;
+  return trace.some((one) => one.site === write.site && (callerOf(one) ?? caller) !== caller) ? caller : undefined;
+}

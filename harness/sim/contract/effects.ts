@@ -1,6 +1,6 @@
 /** The effects that a handler recorded, in the order written. */
 
-import { callSite } from "./sites.ts";
+import { callerOfSite, callSite } from "./sites.ts";
 
 export const effectKind = {
   send: 1,
@@ -58,7 +58,7 @@ export interface TraceNote {
  *     send         receiver (SimNode)  message              channel                     of the message
  *     setTimer     name                data                 elapsed us at which due     of the data
  *     cancelTimer  name                its OwnTimer, if any
- *     disk         DiskWrite                                1 if joined to the previous of the value
+ *     disk         DiskWrite           its caller           1 if joined to the previous of the value
  *     sync         name                Cover
  *     fact         name                data                                             of the data
  *     statement    Statement                                                            of the statement
@@ -109,7 +109,10 @@ export class Effects {
     this.details[at] = detail;
     this.numbers[at] = number;
     this.hashes[at] = hash;
-    if (this.sites !== undefined) this.sites[at] = kind === effectKind.log && number === 1 ? undefined : callSite(kind);
+    if (this.sites === undefined) return true;
+    const site = kind === effectKind.log && number === 1 ? undefined : callSite(kind);
+    this.sites[at] = site;
+    if (kind === effectKind.disk && site !== undefined) this.details[at] = callerOfSite(site);
     return true;
   }
 

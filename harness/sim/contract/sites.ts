@@ -29,13 +29,15 @@ const callDepth = 6;
 const neededDepths: number[] = [];
 
 let finder: (() => string | undefined) | undefined;
+let pathFinder: (() => readonly string[]) | undefined;
 
 /**
  * While apps run, their host finds the line of the user's code behind an effect, because many frames of Node's code and of the
- * host's code lie between that line and the effect.
+ * host's code lie between that line and the effect. `findPath` returns all the user's lines on the stack, the innermost first.
  */
-export function findSitesWith(find: (() => string | undefined) | undefined): void {
+export function findSitesWith(find: (() => string | undefined) | undefined, findPath?: () => readonly string[]): void {
   finder = find;
+  pathFinder = findPath;
 }
 
 type StackFinder = () => { readonly site: string | undefined } | undefined;
@@ -64,6 +66,15 @@ export function callSite(kind: number): string | undefined {
   const site = caller === undefined || simulator.test(caller.file) ? undefined : formatLine(caller);
   sites.set(position, site);
   return site;
+}
+
+/** The first line on the stack that is in another file than `site`, the line that called ctx. If `site` is in a helper, this is its caller. */
+export function callerOfSite(site: string): string | undefined {
+  // The site of a process without JavaScript is a mark for its whole stack, and has no line number.
+  if (!site.includes(":")) return undefined;
+  const lines = finder === undefined ? callPath() : (pathFinder?.() ?? []);
+  const fileOf = (line: string): string => line.slice(0, line.lastIndexOf(":"));
+  return lines.find((line) => fileOf(line) !== fileOf(lines[0]!));
 }
 
 /** A line of the user's code that waits for a promise, with `await` or else with a method such as `then`. */

@@ -248,10 +248,23 @@ export type TraceRecord = RecordBase &
          */
         readonly settles?: true;
       }
-    /** `change`: for a directory of a machine, what the program did. */
-    | { readonly kind: "write"; readonly record: string; readonly value: unknown; readonly change?: NameChange }
+    /** `change`: for a directory of a machine, what the program did. `caller`: the nearest line in another file than `site`. */
+    | {
+        readonly kind: "write";
+        readonly record: string;
+        readonly value: unknown;
+        readonly change?: NameChange;
+        readonly caller?: string;
+      }
     /** `path`: for a file of a machine, its present path, if that differs from `log`. */
-    | { readonly kind: "append"; readonly log: string; readonly index: number; readonly value: unknown; readonly path?: string }
+    | {
+        readonly kind: "append";
+        readonly log: string;
+        readonly index: number;
+        readonly value: unknown;
+        readonly path?: string;
+        readonly caller?: string;
+      }
     | { readonly kind: "truncate"; readonly log: string; readonly length: number }
     /**
      * `of` is the record or log, if the sync covered only that record or log. For Linux servers, `covers` has the numbers of the

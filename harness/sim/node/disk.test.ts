@@ -38,6 +38,16 @@ describe("a disk", () => {
     expect(contents(disk, ["term"], ["log"])).toBe(all);
   });
 
+  it("calls a record damaged only if its last write was lost", () => {
+    const crashAfterTwoWrites = (lostWrite: number) => {
+      const disk = new SimDisk();
+      for (const n of [1, 2]) put(disk, write("term", { n }));
+      return disk.crash((i) => (i === lostWrite ? 0 : 0x8000_0000));
+    };
+    expect(crashAfterTwoWrites(0)).toEqual({ lost: 1, torn: 0 });
+    expect(crashAfterTwoWrites(1)).toEqual({ lost: 1, torn: 0, damaged: ["term"] });
+  });
+
   it("keeps the old value of a record whose new one was lost: never none, never half", () => {
     const disk = new SimDisk();
     put(disk, write("term", { n: 1 }));

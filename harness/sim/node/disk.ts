@@ -360,6 +360,7 @@ export class SimDisk {
       machine?.diskCrash === undefined ? 0 : this.crashInOrder(machine.diskCrash, nextRandom, nowUs, tornBy !== undefined);
     let torn = 0;
     const damaged = new Set<string>();
+    const lostRecords = new Set<string>();
     const { pending, feigned } = this;
     const files = new Map<string, { readonly first: number; readonly entries: unknown[] }>();
     for (let i = 0; i < pending.length; i++) {
@@ -380,6 +381,7 @@ export class SimDisk {
       if (chance < 0x8000_0000 || feigned.has(write)) {
         lost++;
         damaged.add(write.name);
+        if (write.kind === "write") lostRecords.add(write.name);
         continue;
       }
       if (
@@ -390,7 +392,11 @@ export class SimDisk {
         this.commit({ ...write, value: TORN }, nowUs);
         torn++;
         damaged.add(write.name);
-      } else this.commit(write, nowUs);
+        continue;
+      }
+      this.commit(write, nowUs);
+      // A write replaces the whole record, so the loss of an earlier write to that record has done no damage.
+      if (write.kind === "write" && lostRecords.delete(write.name)) damaged.delete(write.name);
     }
     for (const [name, { first, entries }] of files) {
       const tearsLast = tornBy !== undefined && pending.at(-1)!.name === name;

@@ -114,7 +114,7 @@ export class EffectRunner {
           deps.timers.cancel(node, subjects[i] as string, details[i]);
           break;
         case effectKind.disk:
-          this.write(node, subjects[i] as DiskWrite, hash, cause, site);
+          this.write(node, subjects[i] as DiskWrite, hash, cause, site, details[i] as string | undefined);
           break;
         case effectKind.flush:
           (subjects[i] as Flush).covers = node.disk.pending.slice();
@@ -418,7 +418,7 @@ export class EffectRunner {
     if (recorder.tracing) recorder.record(node.id, cause, { kind: "log", message }, site);
   }
 
-  private write(node: SimNode, write: DiskWrite, hash: number, cause: number, site: string | undefined): void {
+  private write(node: SimNode, write: DiskWrite, hash: number, cause: number, site?: string, caller?: string): void {
     const { recorder } = this.deps;
     assertInvariant(node.up, "a node that is down writes nothing");
     if (write.stamp !== undefined) write.stamp.appliedUs = this.deps.loop.nowUs;
@@ -432,12 +432,17 @@ export class EffectRunner {
         recorder.record(
           node.id,
           cause,
-          { kind: "write", record: name, value: summary ?? value, ...(change && { change }) },
+          { kind: "write", record: name, value: summary ?? value, ...(change && { change }), ...(caller && { caller }) },
           site,
         );
     } else if (write.kind === "append") {
       const { name: log, index, value } = write;
-      recorder.record(node.id, cause, { kind: "append", log, index, value, ...(path !== log && { path }) }, site);
+      recorder.record(
+        node.id,
+        cause,
+        { kind: "append", log, index, value, ...(path !== log && { path }), ...(caller && { caller }) },
+        site,
+      );
     } else recorder.record(node.id, cause, { kind: "truncate", log: write.name, length: write.length }, site);
   }
 

@@ -1,7 +1,7 @@
 /** Describes a crash with the writes that it lost, and a crash or a pause together with its end. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { crashText, type RecordOf, shortSite } from "../../words/events.ts";
+import { callerOfSharedWrite, crashText, placeText, type RecordOf } from "../../words/events.ts";
 import { formatRoughDuration, visible } from "../../words/text.ts";
 import type { Mark } from "../step.ts";
 
@@ -73,7 +73,7 @@ export function describeCrash(trace: Trace, crash: Crash): { readonly text: stri
   const damaged = damagedWrites(trace, crash);
   const names = damaged.map(({ name, write }) => {
     const what = isDirectory(name) ? `a change of the directory ${name}, such as a rename` : name;
-    return write?.site === undefined ? what : `${what} (${shortSite(write.site)})`;
+    return write?.site === undefined ? what : `${what} (${placeText(write.site, callerOfSharedWrite(trace, write))})`;
   });
   const listed = names.length > maxNames ? [...names.slice(0, maxNames), `${names.length - maxNames} more`] : names;
   return {

@@ -6,10 +6,14 @@
  * that carried the value, and the response has a field in which the value travels elsewhere, but nothing in it.
  *
  * For example, a store is sent `add {ledger: 0, entry: 4, value: 17}`. Then it responds to `get {ledger: 0, entry: 4}` with `{value: null}`.
+ *
+ * The first response to that kind of request since the node got the value is shown too, even if it is not empty. A page of changes that
+ * skips the value moves the reader's cursor past it, and the empty responses that follow are correct.
  */
 
 import { isRecord } from "../../../text/data.ts";
 import { groupBy } from "../../../text/group-by.ts";
+import { messageName } from "../../words/messages.ts";
 import { asJson, type Carrier } from "./carriers.ts";
 import { tokenPattern, type Value } from "./match.ts";
 
@@ -37,6 +41,12 @@ function countRepeated(request: Carrier, sent: Carrier, valueFields: ReadonlySet
   return common.every(([name, one]) => one === given.get(name)) ? common.length : undefined;
 }
 
+/** Whether two requests have the same sender, receiver and type. The type of an HTTP request has no query. */
+function isSameKindOfRequest(a: Carrier, b: Carrier): boolean {
+  const typeOf = ({ record, name }: Carrier): string => (record.kind === "send" ? messageName(record) : name);
+  return a.node === b.node && a.to === b.to && typeOf(a) === typeOf(b);
+}
+
 function findInMessages(carriers: readonly Carrier[], having: ReadonlySet<Carrier>, value: Value): EmptyRead[] {
   const pattern = tokenPattern(value);
   const sends = [...having].filter(({ kind }) => kind === "message");
@@ -54,7 +64,9 @@ function findInMessages(carriers: readonly Carrier[], having: ReadonlySet<Carrie
   });
   const highest = scored.reduce<number>((best, one) => Math.max(best, one.score), score.min);
   const best = scored.filter((one) => one.score === highest);
-  return [...groupBy(best, ({ response }) => response.node).values()].map(([first]) => first!);
+  const reads = [...groupBy(best, ({ response }) => response.node).values()].map(([first]) => first!);
+  const earliest = reads.map((read) => scored.find(({ request }) => isSameKindOfRequest(request, read.request))!);
+  return [...new Set([...reads, ...earliest])];
 }
 
 /** The first statement that finds no row in a table to which the value has been written. */

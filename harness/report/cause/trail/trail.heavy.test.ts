@@ -92,6 +92,56 @@ it("shows the message of another edit that the failure needs", async () => {
   expect(told).toMatch(/^device1 sends a message \{item: calmElk\} to server/m);
 });
 
+it("shows the page of changes that skipped the item, and no rename without the sync before it", async () => {
+  const server = `import { createServer } from "node:http";
+    const rows = [];
+    createServer(async (request, response) => {
+      if (request.method === "GET") {
+        const after = Number(request.url.split("=")[1]);
+        const page = rows.slice(after).filter((row) => after > 0 || row.item !== "shyFly");
+        return response.end(JSON.stringify({ rows: page, cursor: rows.length }));
+      }
+      for await (const chunk of request) rows.push(JSON.parse(chunk), { item: null });
+      response.end(JSON.stringify({ rows }));
+    }).listen(3000);`;
+  const device = glue(`
+    const fs = await import("node:fs");
+    let cursor = 0;
+    const save = (data) => {
+      const file = fs.openSync("/data/items.new", "w");
+      fs.writeSync(file, JSON.stringify(data));
+      fs.fsyncSync(file);
+      fs.closeSync(file);
+      fs.renameSync("/data/items.new", "/data/items");
+    };
+    save([]);
+    setInterval(async () => {
+      const page = await (await fetch("http://server:3000/rows?after=" + cursor)).json();
+      items.push(...page.rows.flatMap(({ item }) => item ?? []));
+      cursor = page.cursor;
+    }, 700);
+    const edit = async ({ item }) => {
+      items.push(item);
+      save(items);
+      await fetch("http://server:3000/rows", { method: "POST", body: JSON.stringify({ item }) });
+    };`);
+  const { told } = await tellApp(device, server);
+  expect(told).toMatch(/^server responds to GET \/rows\?after=0 from device\d without shyFly: .*cursor: 2/m);
+  expect(told).not.toMatch(/writes \[shyFly\] to [^;]*; renames/);
+});
+
+it("shows a write in a shared helper with its caller", async () => {
+  writeFiles(folder, {
+    "files.mjs": `import { writeFileSync } from "node:fs";
+      export const save = (name, data) => writeFileSync("/data/" + name, JSON.stringify(data));`,
+  });
+  const device = glue(`const { save } = await import("./files.mjs");
+    save("settings", {});
+    const edit = ({ item }) => save("items", items = [item]);`);
+  const { told } = await tellApp(device, forgetful);
+  expect(told).toMatch(/^device1 writes \[shyFly\] to \/data\/items \(files\.mjs:2, called from case\d+-device\.mjs:6\)/m);
+});
+
 it("does not take a longer word for the item", async () => {
   const { ending } = await tellApp(glue(overSocket("JSON.stringify({ item: item + 's' })")), forgetful);
   expect(ending).toBe("shyFly was not found in any message or write.");

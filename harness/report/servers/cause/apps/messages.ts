@@ -11,8 +11,8 @@ import type { CauseStep } from "../../../cause/step.ts";
 import { type Carrier, carriersOf } from "../../../cause/trail/carriers.ts";
 import { lastSighting, type Sighting, sinceRemoval, type Trail, trailOf } from "../../../cause/trail/index.ts";
 import { emptyReadText, fateOf, messageText, sightingText } from "../../../cause/trail/words.ts";
-import { placeText } from "../../../words/events.ts";
-import { ms } from "../../../words/text.ts";
+import { callerOfSharedWrite, placeText } from "../../../words/events.ts";
+import { ms, visible } from "../../../words/text.ts";
 import { connectionOf, editRequests } from "./owners.ts";
 
 const max = { sightings: 9, ofEdits: 4, next: 4, lost: 2 } as const;
@@ -103,11 +103,12 @@ function draftsOf(run: TracedRun, operations: readonly RecordedOperation[]): Dra
   return [...shown.map((one) => sightingDraft(one, trail!, shown)), ...reads, ...[...others].map(sendDraft)];
 }
 
-function stepOf({ record, carrier, who, text }: Draft): CauseStep {
+function stepOf({ record, carrier, who, text }: Draft, trace: TracedRun["trace"]): CauseStep {
   // The bytes of a request are sent later, and from elsewhere, than the call that made it.
   const call: Pick<PageEvent, "line" | "caller"> | undefined =
     record.kind === "fact" ? record.page : record.kind === "send" && record.tcp === "data" ? Object(record.message) : undefined;
   const site = record.kind === "deliver" || carrier.kind === "state" ? undefined : (call?.line ?? record.site);
+  const caller = call?.caller ?? callerOfSharedWrite(trace, record);
   const step = {
     n: record.n,
     atUs: record.atUs,
@@ -115,12 +116,21 @@ function stepOf({ record, carrier, who, text }: Draft): CauseStep {
     changes: [],
     weight: carrier.kind === "message" ? "message" : "fact",
   } as const;
-  return site === undefined ? { ...step, text } : { ...step, text: `${text} (${placeText(site, call?.caller)})`, site };
+  return site === undefined ? { ...step, text } : { ...step, text: `${text} (${placeText(site, caller)})`, site };
 }
 
-/** A write takes in the steps of the file calls that go with it, such as its sync and a rename. */
-function withFileCalls(write: CauseStep, calls: readonly CauseStep[]): CauseStep {
-  const texts = calls.map(({ text, site }) => (site === undefined ? text : text.slice(0, text.lastIndexOf(" ("))));
+/**
+ * A write takes in the steps of the file calls that go with it, such as its sync and a rename.
+ * It lists every file call up to the last of those steps, because a gap in the list would look like a missing sync.
+ */
+function withFileCalls(write: CauseStep, calls: readonly CauseStep[], trace: TracedRun["trace"]): CauseStep {
+  const textOf = ({ text, site }: CauseStep): string => (site === undefined ? text : text.slice(0, text.lastIndexOf(" (")));
+  const shown = new Map(calls.map((call) => [call.n, textOf(call)]));
+  const texts = trace
+    .slice(write.n, calls.at(-1)?.n ?? write.n)
+    .flatMap((one) =>
+      one.kind === "fact" && one.isFileCall && one.node === write.who ? (shown.get(one.n) ?? visible(one.name)) : [],
+    );
   const text = [write.text, ...texts.filter((one, i) => i > 0 || !one.startsWith("writes "))].join("; ");
   const marks = calls.flatMap((call) => call.marks ?? []);
   return { ...write, text, ...(marks.length > 0 && { marks }) };
@@ -151,7 +161,7 @@ export function withMessageSteps(
     }
     const calls = record.kind === "append" ? together.filter((step) => step.n > record.n && factOf(step)?.isFileCall) : [];
     for (const call of calls) all.delete(call);
-    all.add(withFileCalls(stepOf(draft), calls));
+    all.add(withFileCalls(stepOf(draft, run.trace), calls, run.trace));
   }
   return [...all];
 }
