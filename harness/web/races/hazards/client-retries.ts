@@ -7,13 +7,7 @@ import type { Preemption, RequestStep, StepFault } from "../../../check/checkers
 import { countOf } from "../../../text/count.ts";
 import { cut, formatData } from "../../../text/data.ts";
 import { type ApiResponse, type Call, idempotencyKeyOf, isSuccess, nameOf } from "../call.ts";
-import {
-  differInOneSegment,
-  joinedName,
-  type NamePattern,
-  namePatternsOf,
-  withJoinedTables,
-} from "../compare/generated-names.ts";
+import { joinedName, mayBeOneName, type NamePattern, namePatternsOf, withJoinedTables } from "../compare/generated-names.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
 import {
   callOf,
@@ -120,7 +114,7 @@ function countIn({ state }: Execution, endpoint: string): number {
 
 function mayHaveRepeated(execution: Execution, endpoints: readonly string[]): boolean {
   const hasTwin = (endpoint: string): boolean =>
-    endpoints.some((other) => hostOf(other) === hostOf(endpoint) && differInOneSegment(other, endpoint));
+    endpoints.some((other) => hostOf(other) === hostOf(endpoint) && mayBeOneName(other, endpoint));
   return endpoints.some((endpoint) => countIn(execution, endpoint) > 1 || hasTwin(endpoint));
 }
 

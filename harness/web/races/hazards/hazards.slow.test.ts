@@ -139,15 +139,19 @@ it.each([
   ["one UUID", "crypto.randomUUID()", "ref", "{}", 1],
   ["one id of letters", letters, "ref", "{}", 1],
   ["a new id of letters in each attempt", letters, "newId()", "{}", 1],
+  ["two ids of letters", letters, 'ref + "/" + other', "{}", 1],
+  ["two new ids of letters in each attempt", letters, 'newId() + "/" + newId()', "{}", 1],
+  ["two ids of letters, and one idempotency key", letters, 'ref + "/" + other', '{ "idempotency-key": id }', 0],
   ["a new id of letters, and one idempotency key", letters, "newId()", '{ "idempotency-key": id }', 0],
 ])("judges a repeated call whose URL has %s", async (_, newId, segment, headers, count) => {
   const app =
     shopThatPays(`if (await get("UPDATE orders SET status = 'paid' WHERE id = ? AND status = 'open' RETURNING id", id)) {
-    const newId = () => ${newId}, ref = newId();
+    const newId = () => ${newId}, ref = newId(), other = newId();
     const charge = () => Promise.race([post("/charges/" + ${segment}, ${headers}), sleep(500)]).catch(() => {});
     (await charge()) ?? (await charge());
   }`);
-  const sentence = expect.stringContaining("POST pay.example/charges/* got 2 calls instead of 1");
+  const stars = segment.includes("/") ? "*/*" : "*";
+  const sentence = expect.stringContaining(`POST pay.example/charges/${stars} got 2 calls instead of 1`);
   expect(await findings({ ...app, settings: "budget: 10, also: [retries]" }, count)).toEqual(Array(count).fill(sentence));
 });
 
