@@ -11,6 +11,7 @@ export const sharedWithNode = [
   "Reflect",
   "performance",
   "crypto",
+  "AbortController",
   "AbortSignal",
   "WeakRef",
   "FinalizationRegistry",

@@ -156,15 +156,31 @@ describe("errors", () => {
     expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
   });
 
+  const slow = '(signal) => fetch("http://server:3000/slow", { signal })';
+  const locked = '(signal) => navigator.locks.request("a", () => navigator.locks.request("a", { signal }, () => {}))';
+  const cancelled = "() => { const own = new AbortController(); own.abort(); own.signal.throwIfAborted(); }";
+  const stolen =
+    '() => { navigator.locks.request("a", () => new Promise(() => {})); navigator.locks.request("a", { steal: true }, () => {}); }';
+  const [before, during, inside] = [
+    { at: "200ms", for: "100ms" },
+    { at: "200ms", for: "3s" },
+    { at: "1550ms", for: "50ms" },
+  ];
+
   it.each([
-    ["200ms", "3s", 50, "valid"],
-    ["200ms", "100ms", 50, "invalid"],
-    ["200ms", "100ms", 1200, "invalid"],
-    ["1550ms", "50ms", 1200, "valid"],
-  ])("of a signal are excused only if the wait overlapped a fault: at %s for %s, %i ms", async (at, duration, ms, verdict) => {
-    const page = `setTimeout(() => fetch("http://server:3000/", { signal: AbortSignal.timeout(${ms}) }), 1500);`;
-    const server = 'import http from "node:http";\nhttp.createServer((_, r) => setTimeout(() => r.end(), 2000)).listen(3000);';
-    const { run } = await runPage({ page, server, faults: [{ pause: "server", at, for: duration }] });
+    ...[slow, locked, cancelled, stolen].flatMap((wait) => [
+      [wait, before, true, "invalid"] as const,
+      [wait, during, true, "valid"] as const,
+    ]),
+    [slow, inside, true, "valid"],
+    [locked, inside, true, "valid"],
+    [slow, before, false, "valid"],
+  ] as const)("of an abort are excused only if a fault may have delayed the wait: %s, %j, %s", async (wait, when, asks, verdict) => {
+    const page = `if (${asks}) setTimeout(() => fetch("http://server:3000/"), 1000);
+      setTimeout(() => (${wait})(AbortSignal.timeout(1200)), 1500);`;
+    const server = `import http from "node:http";
+      http.createServer(({ url }, r) => setTimeout(() => r.end(), url === "/slow" ? 2000 : 200)).listen(3000);`;
+    const { run } = await runPage({ page, server, faults: [{ pause: "server", ...when }] });
     expect(run.verdict).toBe(verdict);
     expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
   });

@@ -4,12 +4,10 @@ import { CannotHostError } from "../../sim/contract/violation.ts";
 import { shortened } from "../../text/data.ts";
 import { observeSurvivedError } from "../machine/crash-reports.ts";
 import { maskedCrash } from "../machine/printed.ts";
-import { evidenceOf, failureBehind, isPlatformError } from "../nodejs/fault-errors.ts";
+import { evidenceOf, failureBehind, isOwnAbort, isPlatformError } from "../nodejs/fault-errors.ts";
 import { blameLack } from "../nodejs/lacking.ts";
 import { lineOfError } from "../nodejs/places.ts";
-import { isDuringFault, isOwnSignalAbort } from "./aborts.ts";
 import { dispatchInScript, eventClasses } from "./apis/events.ts";
-import { isTransactionAbort } from "./indexeddb/idl.ts";
 import type { MissingApis } from "./missing-apis.ts";
 import type { PageLoad } from "./page-load.ts";
 
@@ -34,11 +32,12 @@ function describe(error: unknown): string {
 }
 
 /** After a fault, the page's own `throw` may report a failure that it has noticed, such as the status 503. */
-function judge({ machine }: PageLoad, error: unknown, message: string, sourceLine: string | undefined): void {
+function judge({ app, machine }: PageLoad, error: unknown, message: string, sourceLine: string | undefined): void {
   const { ctx, mask } = machine;
-  // A request may still wait because of a fault that has long ended, but a transaction depends on nothing outside the browser.
-  const isOwnAbort = isTransactionAbort(error) ? !isDuringFault(machine) : isOwnSignalAbort(error);
-  const failure = isOwnAbort ? undefined : failureBehind(error);
+  // An abort without a signal is that of a transaction or of a stolen lock, which depend on nothing outside the browser.
+  const isLocalAbort = error instanceof DOMException && error.name === "AbortError";
+  const isOwn = isOwnAbort(error) ?? (isLocalAbort && app.failures?.isDuringFault() === false);
+  const failure = isOwn ? undefined : failureBehind(error);
   const crash = { message, sourceLine, isAccidental: failure === undefined && isPlatformError(error, platformClasses) };
   const event = `a page of ${ctx.role} has an uncaught error:`;
   const evidence = failure && evidenceOf(failure, machine, true);

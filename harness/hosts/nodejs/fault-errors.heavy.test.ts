@@ -96,6 +96,16 @@ it.each([
   expect(verdictIfKnown).not.toBe("invalid");
 });
 
+it.each([
+  ["100ms", "invalid"],
+  ["2s", "valid"],
+])("excuses the abort of a timer only during a fault: one of %s", async (duration, expected) => {
+  const code = `if (isRestart) return; await sleep(1500); const timers = await import("node:timers/promises");
+    const own = new AbortController(); timers.setTimeout(9000, null, { signal: own.signal }); own.abort();`;
+  const { verdict, codes } = await run(code, { fault: { pause: "db", at: "100ms", for: duration } });
+  expect([verdict, codes.includes("unplanned-exit")]).toEqual([expected, expected === "valid"]);
+});
+
 const once = 'if (isRestart && !fs.existsSync("/data/once")) { fs.writeFileSync("/data/once", ""); undefined.count++; }';
 
 it.each([

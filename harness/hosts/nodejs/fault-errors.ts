@@ -13,6 +13,7 @@
  *   disk failed. A server must survive whatever happens to its clients, so their connections do not count.
  * - An error that the simulation creates for a failure is *marked*. The marks are in a WeakMap, so the program cannot see them. An error has the
  *   mark of its `cause`, and an AggregateError that of its members. A marked error explains a crash at any later time.
+ * - The reason of a signal counts as marked, unless the abort is the program's *own*: no fault can have prolonged the wait (signals.ts).
  * - A failure is the *last event* in the turn of the event loop in which it happens, and in a task that was scheduled no later than
  *   `reactionMs` after it, unless the peer has responded meanwhile. That explains an unmarked error, except for a programming error.
  *
@@ -38,15 +39,27 @@ export function markError<Marked extends object>(error: Marked, failure: Failure
   return error;
 }
 
+/** For each reason of a program's signals, whether the abort was its own. */
+const aborts = new WeakMap<object, boolean>();
+
+/** Signals may share a reason. It is the program's own only if it was that for all of them. */
+export function recordAbort(reason: unknown, isOwn: boolean): void {
+  if (reason instanceof DOMException) aborts.set(reason, isOwn && aborts.get(reason) !== false);
+}
+
+/** Undefined if the error is not the reason of one of the program's signals. */
+export const isOwnAbort = (error: unknown): boolean | undefined => aborts.get(error as object);
+
 /** It calls no getter, as the program must not run while it is judged. */
 const ownValue = (error: object, key: string): unknown => Object.getOwnPropertyDescriptor(error, key)?.value;
 
-/** The failure behind an error or any of its causes. Signals create their reasons outside the simulation, so those need no mark. */
+/** The failure behind an error or any of its causes. */
 export function failureBehind(thrown: unknown): Failure | undefined {
   const errors = new Set([thrown]);
   for (const error of errors) {
     if (typeof error !== "object" || error === null) continue;
     if (marks.has(error)) return marks.get(error);
+    if (isOwnAbort(error) === true) continue;
     if (error instanceof DOMException && error.name === "TimeoutError") return { what: "a timeout" };
     if (error instanceof DOMException && error.name === "AbortError") return { what: "an abort" };
     const members = error instanceof AggregateError ? ownValue(error, "errors") : undefined;
@@ -72,6 +85,9 @@ const reactionMs = 10;
 /** A close that comes this soon after data belongs to the response. */
 const closingMs = 1_000;
 
+/** An error that a fault has caused may reach the program this long after the end of that fault. */
+const aftermathMs = 1_000;
+
 /** What the tracking needs of a machine. */
 type Surroundings = Pick<ProcessHost, "id" | "ctx" | "life" | "elapsed">;
 
@@ -89,6 +105,8 @@ export class FailureTracker {
   private readonly links = new Map<object, Link>();
   /** The latest failure of each peer that has sent nothing since, and under "" that of the disk. */
   private readonly pending = new Map<string, { readonly failure: Failure; readonly atMs: number }>();
+  /** When each peer last sent data, in ms. */
+  private readonly heardAtMs = new Map<NodeId, number>();
   private task: Task | undefined;
   private failureInTurn: Failure | undefined;
   private responderInTurn: NodeId | undefined;
@@ -126,6 +144,7 @@ export class FailureTracker {
     if (link === undefined) return;
     link.waitingSinceMs = undefined;
     link.receivedAtMs = this.host.elapsed();
+    this.heardAtMs.set(link.peer, link.receivedAtMs);
     this.pending.delete(link.peer);
     if (!link.isAccepted) this.responderInTurn = link.peer;
   }
@@ -173,6 +192,25 @@ export class FailureTracker {
     if (error !== undefined) markError(error, failure);
     this.failureInTurn = failure;
     this.pending.set("peer" in failure ? failure.peer : "", { failure, atMs: this.host.elapsed() });
+  }
+
+  /** Whether a fault is active, or was at any time in the last `waitedMs`. */
+  isDuringFault(waitedMs = 0): boolean {
+    const { id, ctx } = this.host;
+    const isRecent = ctx.sinceFaultUs <= 1_000 * (waitedMs + aftermathMs);
+    return isRecent || ctx.servers.some((peer) => peer !== id && this.isUnavailable(peer));
+  }
+
+  /**
+   * Whether a fault may have prolonged a wait that ends now. A peer may still be recovering long after the fault, so one that has failed or
+   * owes a response counts until it has sent something again.
+   */
+  mayHaveDelayed(waitedMs: number): boolean {
+    if (this.isDuringFault(waitedMs)) return true;
+    const faultEndMs = this.host.elapsed() - this.host.ctx.sinceFaultUs / 1_000;
+    const awaited = [...this.links.values()].flatMap(({ peer, waitingSinceMs }) => (waitingSinceMs === undefined ? [] : peer));
+    const failed = [...this.pending.values()].flatMap(({ failure }) => ("peer" in failure ? failure.peer : []));
+    return [...awaited, ...failed].some((peer) => (this.heardAtMs.get(peer) ?? -Infinity) < faultEndMs);
   }
 
   /** What explains the end of the process in this turn. `thrown`: the error that it dies of, if any. */

@@ -26,6 +26,7 @@ export const parameters = [
   "performance",
   "crypto",
   "fetch",
+  "AbortController",
   "AbortSignal",
   "WeakRef",
   "FinalizationRegistry",

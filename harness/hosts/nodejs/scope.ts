@@ -22,6 +22,7 @@ import type { Runtime } from "./modules/loader.ts";
 import { loading } from "./modules/loading.ts";
 import { makeModules } from "./modules/modules.ts";
 import { parameters } from "./program.ts";
+import { makeSignals } from "./signals.ts";
 
 export interface Scope {
   /** In the order of `parameters`. */
@@ -75,15 +76,6 @@ export function makeScope(
     getBuiltinModule: (name: string) => (isBuiltin(name) ? builtin(name.replace(/^node:/, "")) : undefined),
   });
 
-  const timeoutSignal = (ms: number): AbortSignal => {
-    const controller = new AbortController();
-    timers
-      .setTimeout(() => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError")), ms)
-      .unref();
-    return controller.signal;
-  };
-  const signals = new Proxy(AbortSignal, { get: (real, name) => (name === "timeout" ? timeoutSignal : Reflect.get(real, name)) });
-
   const globals: Record<string, unknown> = {
     process,
     console,
@@ -95,7 +87,7 @@ export function makeScope(
     performance,
     crypto: webCrypto(),
     fetch: fetchOf(proc, http, builtin),
-    AbortSignal: signals,
+    ...makeSignals(proc, timers.setTimeout),
     WeakRef: StrongRef,
     FinalizationRegistry: SilentRegistry,
     WebSocket: makeWebSocket(proc, builtin),

@@ -17,17 +17,10 @@ type ErrorName =
   | "UnknownError"
   | "VersionError";
 
-const aborts = new WeakSet<object>();
-
 /** The messages are Chromium's where libraries are known to match them. */
 export function failure(name: ErrorName, message: string): DOMException {
-  const error = new DOMException(message, name);
-  if (name === "AbortError") aborts.add(error);
-  return error;
+  return new DOMException(message, name);
 }
-
-/** Whether this is the error of an aborted transaction, and not that of a signal. */
-export const isTransactionAbort = (error: unknown): boolean => aborts.has(error as object);
 
 /** Only a full disk exceeds the quota. */
 export function quotaError(): DOMException {

@@ -4,7 +4,6 @@ import { standingFor } from "../../nodejs/builtins/like.ts";
 import { noteRequest } from "../../nodejs/diagnostics/request-lines.ts";
 import { realFetch } from "../../nodejs/fetch/dispatcher.ts";
 import { sizeOfBody } from "../../nodejs/network/body-size.ts";
-import { watchSignal } from "../aborts.ts";
 import { Body, BodyFeed, networkError } from "./body.ts";
 import { type Call, readCall } from "./call.ts";
 import { HttpClient } from "./http-client.ts";
@@ -51,7 +50,6 @@ export function createFetch(scope: NetworkScope, builtin: (name: string) => unkn
     const bytes = given.keepalive ? sizeOfBody(init?.body) : 0;
     if (keepaliveBytes + bytes > keepaliveQuota) throw new TypeError("Failed to fetch");
     keepaliveBytes += bytes;
-    const onError = watchSignal(scope.machine, given.signal);
     noteRequest();
     try {
       // Nothing is sent if the code that has called aborts at once.
@@ -61,9 +59,6 @@ export function createFetch(scope: NetworkScope, builtin: (name: string) => unkn
       const response = await (/^https?:$/.test(call.url.protocol) ? transfer(client, call) : fetchLocal(scope, call));
       if (response === undefined) throw networkError();
       return response;
-    } catch (error) {
-      onError(error);
-      throw error;
     } finally {
       keepaliveBytes -= bytes;
     }

@@ -59,16 +59,22 @@ export function openLink(
   const route = findRoute(app, url.hostname, Number(url.port || (url.protocol === "https:" ? 443 : 80)));
   if (route === undefined) return undefined;
   let early: Buffer | undefined;
+  const { failures } = app;
   const onEnd = (code?: string): void => {
-    connection.close();
+    if (code !== undefined) failures?.onBreak(link);
+    link.close();
     link.listener.onEnd(code);
   };
   const end: SocketEnd = {
     connected() {
       connection.keepAlive(chromiumPolicy.keepAliveMs);
-      if (early !== undefined) connection.write(early);
+      if (early === undefined) failures?.onConnect(link);
+      else connection.write(early);
     },
-    data: (bytes) => link.listener.onData(bytes),
+    data(bytes) {
+      failures?.onData(link);
+      link.listener.onData(bytes);
+    },
     ended: onEnd,
     failed: onEnd,
     drained() {},
@@ -79,6 +85,7 @@ export function openLink(
     listener,
     write(bytes) {
       countWrite(app);
+      failures?.onSend(link);
       if (connection.state === "connecting") early = bytes;
       else connection.write(bytes);
     },
@@ -86,7 +93,11 @@ export function openLink(
     setOutlivesPage(outlives) {
       connection.outlivesProcess = outlives;
     },
-    close: () => connection.close(),
+    close() {
+      failures?.onClose(link, undefined);
+      connection.close();
+    },
   };
+  failures?.onOpen(link, route.node, false);
   return link;
 }
