@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import type { EmbeddedSqlite } from "./app-process.ts";
+import { noteProgram } from "./diagnostics/no-response.ts";
 import type { PackedProgram } from "./modules/bundle.ts";
 import { Code } from "./modules/code.ts";
 import { type Runtime, runProgram } from "./modules/loader.ts";
@@ -61,5 +62,9 @@ export function loadProgram(file: string, sqlite: EmbeddedSqlite): BundledProgra
 export function programOf(file: string, sqlite: EmbeddedSqlite, makeCode: () => Code): BundledProgram {
   let made: Code | undefined;
   const code = (): Code => (made ??= makeCode());
-  return { file, sqlite, code, start: ([runtime]) => runProgram(code(), runtime as Runtime) };
+  const start: Program["start"] = ([runtime]) => {
+    noteProgram(code());
+    return runProgram(code(), runtime as Runtime);
+  };
+  return { file, sqlite, code, start };
 }

@@ -55,6 +55,12 @@ describe("a request without a response", () => {
     expect(observations).toContainEqual(expect.objectContaining({ code: "hung-request", place: "GET /keys/*" }));
   });
 
+  it("has a route without an id of letters that the client has made", async () => {
+    const id = 'Array.from({ length: 7 }, () => "abcdefghij"[Math.floor(10 * Math.random())]).join("")';
+    const { observations } = await run("", { path: `/orders/" + ${id} + "/items` });
+    expect(observations).toContainEqual(expect.objectContaining({ code: "hung-request", place: "GET /orders/*/items" }));
+  });
+
   it("is listed as not tested if its handler may have cancelled it", async () => {
     const { verdict, observations } = await run('res.once("close", () => {});', { method: "POST" });
     expect([verdict, observations]).toMatchObject(["valid", [{ code: "possible-long-poll", place: "POST /orders" }]]);

@@ -8,6 +8,7 @@ import { captureStack } from "../../../sim/contract/sites.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import { routeOf } from "../../../text/route.ts";
 import type { AppProcess } from "../app-process.ts";
+import type { Code } from "../modules/code.ts";
 import { Routes } from "./routes.ts";
 
 /** How long a run goes on for a request that is still open. It is longer than the usual timeouts of pools and drivers. */
@@ -41,6 +42,10 @@ export function watchRequests(cluster: Cluster): () => void {
   return () => {
     watch = undefined;
   };
+}
+
+export function noteProgram(code: Code): void {
+  watch?.routes.onProgram(code);
 }
 
 export function noteReceived(proc: AppProcess, response: ServerResponse): void {

@@ -2,10 +2,14 @@
  * Removes from a route the values that differ between seeds, so that a baseline and `allow` know it in every run.
  *
  * A value need not look like an id. It is also a value if the operation has it as an argument, or if a server has issued it: after the
- * response `{"slug":"blue-fox"}`, the route of `GET /notes/blue-fox` is `GET /notes/*`.
+ * response `{"slug":"blue-fox"}`, the route of `GET /notes/blue-fox` is `GET /notes/*`. An id that a client has made is known by its letters,
+ * which occur in the code of no program. Unlike a comparison with other requests, that gives the same route after shrinking.
  */
 
 import { splitName } from "../../common/store.ts";
+import type { Code } from "../modules/code.ts";
+
+type Words = Pick<Code, "hasOwnWord" | "hasPackageWord">;
 
 /** A response that issues an id is short. This limit is in bytes or characters. */
 const maxBodyLength = 4096;
@@ -28,6 +32,17 @@ function valuesIn(body: string): string[] {
 export class Routes {
   private readonly bodies: string[] = [];
   private readonly issued = new Set<string>();
+  private readonly programs = new Set<Words>();
+
+  /** A server or a client has started with this code. */
+  onProgram(code: Words): void {
+    this.programs.add(code);
+  }
+
+  private isInCode(word: string): boolean {
+    const programs = [...this.programs];
+    return programs.some((code) => code.hasOwnWord(word)) || programs.some((code) => code.hasPackageWord(word));
+  }
 
   /** `body` is the last part of a response to a client. It is parsed only if a request hangs. */
   onResponse(body: unknown): void {
@@ -39,13 +54,15 @@ export class Routes {
   /** `input` is that of the operation that has sent the request. */
   withoutValues(route: string, input: unknown): string {
     for (const value of this.bodies.splice(0).flatMap(valuesIn)) this.issued.add(value);
-    const { key, item, value } = Object(input);
+    const { f, key, item, value } = Object(input);
     const given = [key, item, value].filter((one) => typeof one === "string").map(encodeURIComponent);
     const isGiven = (segment: string): boolean => [segment, ...segment.split(/[-_.:]/)].some((part) => given.includes(part));
     // The first segment names a collection, which responses mention too.
     const isIssued = (segment: string, at: number): boolean => at > route.indexOf("/") + 1 && this.issued.has(segment);
+    const isMade = (segment: string): boolean =>
+      segment !== f && (segment.match(/[a-z]+/gi) ?? []).some((word) => !this.isInCode(word));
     const known = route.replace(/(?<=\/)[^/]+/g, (segment, at: number) =>
-      isGiven(segment) || isIssued(segment, at) ? "*" : segment,
+      isGiven(segment) || isIssued(segment, at) || isMade(segment) ? "*" : segment,
     );
     return splitName(known, "/").pattern;
   }

@@ -1,6 +1,6 @@
 /** The compiled modules of a program. A thread compiles each once, and all its processes call the same functions. */
 
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import inspector from "node:inspector";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
@@ -11,7 +11,7 @@ import type { PackedProgram } from "./bundle.ts";
 import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
 import { memoized } from "./memoized.ts";
 import { hashOfCode } from "./outline.ts";
-import type { LoadKind } from "./resolve.ts";
+import { isInPackage, type LoadKind } from "./resolve.ts";
 import { isProvided, type Source, Sources } from "./sources.ts";
 
 /** Reassigns one of a module's global variables. Returns true if the module uses that variable. */
@@ -38,6 +38,12 @@ const heads: Readonly<Record<string, string>> = {
   awaiting: 'async function () { "use strict";',
 };
 
+function wordsOf(files: readonly string[], textOf: (file: string) => string): Set<string> {
+  const words = new Set<string>();
+  for (const file of files) for (const [word] of textOf(file).matchAll(/[a-z]+/gi)) words.add(word);
+  return words;
+}
+
 export class Code {
   readonly packed: PackedProgram;
   private readonly sources: Sources;
@@ -48,6 +54,10 @@ export class Code {
   private readonly data = new Map<string, AddedFiles>();
   private readonly isProvided = memoized(isProvided);
   private readonly written = new Map<string, Source>();
+  /** The project's own files in the bundle, without those that a run has loaded later. */
+  private readonly ownPaths: readonly string[];
+  private ownWords: ReadonlySet<string> | undefined;
+  private packageWords: ReadonlySet<string> | undefined;
   /** What names lead to, by the importing file, including those that were computed. */
   private readonly links: Record<LoadKind, Map<string, Map<string, string | undefined>>> = {
     import: new Map(),
@@ -58,12 +68,26 @@ export class Code {
   constructor(packed: PackedProgram, globals: readonly string[]) {
     this.packed = packed;
     this.sources = new Sources({ ...this.packed, links: {} });
+    this.ownPaths = Object.keys(packed.sources).filter((path) => !isInPackage(path));
     this.globals = new RegExp(`\\b(?:${(packed.pageGlobals ?? globals).join("|")})\\b`, "g");
   }
 
   /** Whether the simulation makes the module of this name. */
   provides(name: string): boolean {
     return this.isProvided(name);
+  }
+
+  /** Whether the text or the path of one of the project's bundled files has this run of letters. */
+  hasOwnWord(word: string): boolean {
+    this.ownWords ??= wordsOf(this.ownPaths, (path) => `${path} ${this.packed.sources[path]!.code}`);
+    return this.ownWords.has(word);
+  }
+
+  /** The same for the files of packages, all of which it reads once. */
+  hasPackageWord(word: string): boolean {
+    const files = (): string[] => Object.values(this.packed.packageFiles).map(({ file }) => file);
+    this.packageWords ??= outsideProcess(() => wordsOf(files().filter(existsSync), (file) => readFileSync(file, "latin1")));
+    return this.packageWords.has(word);
   }
 
   /** Whether the name stands in the file's text. */
