@@ -93,6 +93,34 @@ it.each([
   for (const { violation } of failures) expect(violation.sentence).toContain('no operation "cas" ever got a response');
 });
 
+it.each<[string, (nth: number) => "serves" | "ignores" | "delays", string]>([
+  ["ignores every other cas", (nth) => (nth % 2 === 0 ? "ignores" : "serves"), "violation"],
+  ["delays every other cas", (nth) => (nth % 2 === 0 ? "delays" : "serves"), "as expected"],
+  ["ignores cas for one period, as in an election", (nth) => (nth > 2 && nth < 8 ? "ignores" : "serves"), "as expected"],
+])("judges a server that %s", (_, behaviour, expected) => {
+  const create: Protocol["create"] = (ctx) => {
+    const [values, delayed] = [new Map<unknown, unknown>(), [] as Request[]];
+    let count = 0;
+    return {
+      onMessage() {},
+      onTimer: () => ctx.fail(delayed.shift()!, "too busy"),
+      onRequest(request) {
+        const { f, key, value, from, to } = request.op as Record<string, unknown>;
+        const [response, old] = [f === "cas" ? behaviour(++count) : "serves", values.get(key) ?? null];
+        if (response === "delays") ctx.setTimer(`reply ${delayed.push(request)} ${request.id}`, 2_500);
+        if (response !== "serves") return;
+        if (f === "write" || (f === "cas" && old === from)) values.set(key, value ?? to);
+        ctx.reply(request, f === "read" ? old : f === "cas" ? old === from : null);
+      },
+    };
+  };
+  const catalogue = tinyCatalogue(create);
+  const text = "protocol: tiny\nnodes: 1\nstrategy: random\nworkload: { register: { operations: 80, within: 30s } }";
+  const { verdict, failures } = runInProcess(loadScenario(text, "tiny.yaml", catalogue), catalogue, { runs: 1 });
+  expect(verdict).toBe(expected);
+  for (const { violation } of failures) expect(violation.sentence).toContain('some operations "cas" never got a response');
+});
+
 it("does not repeat what runs without a verdict have shown", () => {
   const create: Protocol["create"] = (ctx) => ({ onMessage() {}, onRequest: (request) => ctx.fail(request, "no") });
   const { scenario, catalogue } = tiny({ create }, "limits: { messages: 1 }\nruns: 3");

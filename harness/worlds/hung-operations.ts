@@ -2,11 +2,15 @@
  * Finds the kinds of operation to which the servers never respond, although the run has no fault. The final requests have other kinds, so no
  * check fails. A hang must be told from a slow response. The run of a protocol goes on for that. An app's client hangs up at its timeout, so
  * hosts/apps/stalls.ts repeats the run with a longer one.
+ *
+ * A protocol may also ignore only some operations of a kind, such as a `cas` that finds another value. A follower or a server in an election
+ * may ignore requests too, so these count only if the same server has responded to that kind before and after, in several separate episodes.
  */
 
 import type { Op } from "../check/checkers/recording.ts";
 import type { Observation } from "../observations/observation.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
+import { groupBy } from "../text/group-by.ts";
 import { firstEffects } from "./outages.ts";
 import type { Plan } from "./scenario.ts";
 import type { Setup } from "./world.ts";
@@ -41,12 +45,13 @@ export function ignoredKinds<One extends Attempt>(
 }
 
 /** `hung`: the operations of that kind. */
-export function hungOperation(kind: string, hung: readonly Attempt[]): Observation {
+export function hungOperation(kind: string, hung: readonly Attempt[], isPartial = false): Observation {
+  const what = isPartial ? `some operations "${kind}" never` : `no operation "${kind}" ever`;
   return {
     code: "hung-operation",
-    text: `no operation "${kind}" ever got a response, although there was no fault and all other operations got one`,
+    text: `${what} got a response, although there was no fault and all other operations got one`,
     place: kind,
-    example: `${hung.length} were sent`,
+    example: isPartial ? `at least ${hung.length}` : `${hung.length} were sent`,
     data: { operation: hung[0]!.id },
   };
 }
@@ -56,10 +61,24 @@ const nameOf = ({ op }: ClientOperation): string => (op as Op).f;
 const isUnanswered = ({ timedOut, receiver, heardFrom, hasLateResponse }: ClientOperation): boolean =>
   timedOut && receiver !== undefined && heardFrom === undefined && hasLateResponse !== true;
 
+/** The first ignored operation of each episode, if only one kind has timeouts. */
+function ignoredInEpisodes(operations: readonly ClientOperation[]): ClientOperation[][] {
+  const kinds = new Set(operations.filter(({ timedOut }) => timedOut).map(nameOf));
+  const ofKind = operations.filter((one) => kinds.has(nameOf(one)) && one.receiver != null);
+  if (kinds.size !== 1 || operations.length - ofKind.length < minServed) return [];
+  const firsts = [...groupBy(ofKind, ({ receiver }) => receiver!).values()].flatMap((own) => {
+    const lastServed = own.findLastIndex(({ outcome }) => outcome === "ok");
+    const episodes = own.filter((one, i) => i < lastServed && isUnanswered(one) && own[i - 1]?.outcome === "ok");
+    return episodes.length >= minHung ? episodes : [];
+  });
+  return firsts.length > 0 ? [firsts] : [];
+}
+
 function findHung(setup: Setup, plan: Plan, { operations, fates, firstEffectsUs }: Cluster): ClientOperation[][] {
   // A protocol's own client has messages of its own, in which a late response cannot be recognized.
   if (setup.protocol.createClient !== undefined || fates.lost > 0 || !operations.some(isUnanswered)) return [];
-  return firstEffects(setup, plan, firstEffectsUs).length > 0 ? [] : ignoredKinds(operations, nameOf, isUnanswered);
+  if (firstEffects(setup, plan, firstEffectsUs).length > 0) return [];
+  return [...ignoredKinds(operations, nameOf, isUnanswered), ...ignoredInEpisodes(operations)];
 }
 
 /** If operations seem to hang, the run goes on for `settle`, in which a slow response may still arrive. */
@@ -68,7 +87,9 @@ export function awaitHungOperations(setup: Setup, plan: Plan, cluster: Cluster):
 }
 
 export function hungOperations(setup: Setup, plan: Plan, cluster: Cluster): Observation[] {
+  const isPartial = ([first]: readonly ClientOperation[]): boolean =>
+    cluster.operations.some((one) => nameOf(one) === nameOf(first!) && one.outcome === "ok");
   return findHung(setup, plan, cluster)
-    .filter((hung) => cluster.nowUs - hung[0]!.returnedAtUs >= setup.scenario.settleUs)
-    .map((hung) => hungOperation(nameOf(hung[0]!), hung));
+    .filter((hung) => cluster.nowUs - hung[isPartial(hung) ? hung.length - 1 : 0]!.returnedAtUs >= setup.scenario.settleUs)
+    .map((hung) => hungOperation(nameOf(hung[0]!), hung, isPartial(hung)));
 }

@@ -11,7 +11,8 @@ export const recoveryCodes = {
   },
   "hung-operation": {
     class: "failure",
-    means: "In a run without any fault, no operation of one kind got a response, although all others did.",
+    means:
+      "In a run without any fault, a server ignored the operations of one kind, or in a protocol repeatedly some of them, although all others got a response.",
     place: "the name of the operation",
     violates: { family: "liveness", check: "responses", code: "liveness" },
   },
