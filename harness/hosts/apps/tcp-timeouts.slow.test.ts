@@ -35,6 +35,8 @@ export default defineApp({
 });`,
 );
 
+// The front never responds to the requests that were waiting on the first connection.
+const common = ["app: ./ids.app.ts", "workload: { unique-ids: { operations: 40, within: 9s } }", "allow: [hung-request]"];
 const gone = "faults: [{ gone: back1, at: 1s }]";
 
 it.each([
@@ -44,7 +46,7 @@ it.each([
   ["passes if it has gone on before the timeout", [gone, "env: { FIXED: yes }"], 0, false],
   ["passes if the peer comes back", ["faults: [{ power-cut: back1, at: 1s, for: 7s }]"], 0, false],
 ])("it %s", async (_name, lines, expectedStatus, isRepeated) => {
-  const scenario = write("ids.yaml", "app: ./ids.app.ts", "workload: { unique-ids: { operations: 40, within: 9s } }", ...lines);
+  const scenario = write("ids.yaml", ...common, ...lines);
   const { status, said } = await run(scenario, "--runs", "1", "--shrink", "none");
   expect(status, said).toBe(expectedStatus);
   expect(/a peer that was gone.*about 15 minutes.*front waited for back1/s.test(said), said).toBe(isRepeated);
