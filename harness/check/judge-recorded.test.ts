@@ -338,6 +338,8 @@ describe("the likely cause", () => {
     ["stack", "0>pop 0<5", /--initial \[5\]/],
     ["mutex", "0>release 0<", /^If it was held from the start, add --initial "locked"\.$/],
     ["lock", '0>release:"a" 0<', /--initial "a"/],
+    ["set", "0>add:7 0! 0>add:8 0! 1>read 1<[7,8]", /"add 7" .* together with other operations that did not happen, but/],
+    ["cas-register", "0>write:1 0! 0>cas:[1,2] 0! 1>read 1<2", /"cas .* together with other operations/],
     // No single value shows what is missing.
     ["mutex", "0>acquire 0! 0>release 0<", /^process 0, "acquire" .* is recorded as failed/],
     ["counter", "0>add:3 0! 0>add:4 0<4 0>read 0<7", /^process 0, "add 3" .* is recorded as failed/],
@@ -362,6 +364,10 @@ describe("the likely cause", () => {
     expect(cause("0>write:1 0<1 1>read 1<9", "register")).toBe(undefined);
     // A stale read of a sum, which equals a later addition only by chance.
     expect(cause("0>add:1 0<1 0>add:1 0<1 0>add:1 0<1 1>read 1<2 0>add:2 0<2", "counter")).toBe(undefined);
+    // The same with an earlier addition that failed.
+    expect(cause("0>add:1 0<1 0>add:2 0<2 0>add:3 0! 0>add:4 0<4 1>read 1<3", "counter")).toBe(undefined);
+    // An acknowledged value is missing, with or without the one that failed.
+    expect(cause("0>add:1 0<1 0>add:7 0! 1>read 1<[7]", "set")).toBe(undefined);
     // The read is stale. The operation that failed has its value only by chance.
     expect(cause("0>write:1 0<1 1>cas:[2,4] 1! 0>write:4 0<4 0>write:2 0<2 2>read 2<4", "cas-register")).toBe(undefined);
     expect(cause("0>write:1 0<1 1>read 1<1", "register")).toBe(undefined);

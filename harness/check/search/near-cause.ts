@@ -7,6 +7,8 @@ import type { Model } from "../model.ts";
 import { earlyReadAdvice, formatOperation } from "../sentences.ts";
 
 const STEPS = 100_000;
+/** Added for each operation where a long history must be refuted. */
+const STEPS_PER_OPERATION = 10;
 /** At most this many operations that did not happen are tried one by one, and fewer in a long history. */
 const TRIED = 50;
 /** So many operations of a core are looked at, and so many unexplained values of each. Each costs a pass over the history. */
@@ -80,12 +82,19 @@ function open(operation: FileOperation): FileOperation {
   return { ...operation, outcome: "info", output: undefined, returned: Infinity };
 }
 
-function isExplained(operations: readonly FileOperation[], model: Model): boolean {
+function verdictOf(operations: readonly FileOperation[], model: Model, steps = STEPS): LinearizabilityResult["verdict"] {
   try {
-    return checkLinearizable(operations, model, { steps: STEPS }).verdict === "valid";
+    return checkLinearizable(operations, model, { steps }).verdict;
   } catch {
-    return false; // a model of the user's own need not understand what is tried here
+    return "unknown"; // a model of the user's own need not understand what is tried here
   }
+}
+
+const isExplained = (operations: readonly FileOperation[], model: Model): boolean => verdictOf(operations, model) === "valid";
+
+/** Adds operations that did not happen as ones that may have. Their processes went on, so each gets one of its own. */
+function withPossible(operations: readonly FileOperation[], lost: readonly FileOperation[]): readonly FileOperation[] {
+  return [...operations, ...lost.map((one, i) => ({ ...open(one), process: -1 - i }))].sort((a, b) => a.invoked - b.invoked);
 }
 
 /** The operations on the same object, invoked before one returned, that are recorded as not having happened. */
@@ -96,23 +105,33 @@ function lostBefore(suspect: FileOperation, { history, model }: Invalid): readon
   );
 }
 
-function lostSentence(lost: FileOperation, { history, model }: Invalid): string {
-  const what = `${formatOperation(lost, model)} would explain that result, but`;
+function lostSentence(lost: FileOperation, { history, model }: Invalid, needsOthers = false): string {
+  const others = needsOthers ? " together with other operations that did not happen" : "";
+  const what = `${formatOperation(lost, model)} would explain that result${others}, but`;
   return history.failed.includes(lost)
     ? `${what} it is recorded as failed: it did not happen. After a timeout or a lost connection, record "info" instead.`
     : `${what} it returned false: it did not happen.`;
 }
 
-/** The response shows a value that only an operation wrote that did not happen. */
+/**
+ * The response shows a value that only an operation wrote that did not happen. That is no evidence if the response is also wrong with that
+ * operation, as when a sum equals a failed addition by chance.
+ */
 function explainByLostWrite(suspect: FileOperation, invalid: Invalid): string | undefined {
   const values = unwritten(suspect, invalid);
   if (values.length === 0) return undefined;
-  const writers = firstWrites(suspect, lostBefore(suspect, invalid), invalid.model);
-  for (const value of values) {
-    const writer = writers.get(value);
-    if (writer !== undefined) return lostSentence(writer, invalid);
-  }
-  return undefined;
+  const { history, model } = invalid;
+  const lost = lostBefore(suspect, invalid).filter((one) => model.readOnly?.(one.input) !== true);
+  const writers = firstWrites(suspect, lost, model);
+  const [writer] = values.flatMap((value) => writers.get(value) ?? []);
+  if (writer === undefined) return undefined;
+  const before = beforeReturn(suspect, history.operations, model);
+  const verdictWith = (added: readonly FileOperation[]) =>
+    verdictOf(withPossible(before, added), model, STEPS + STEPS_PER_OPERATION * before.length);
+  if (verdictWith([writer]) !== "invalid") return lostSentence(writer, invalid);
+  const others = lost.filter((one) => one !== writer);
+  const isNeeded = others.length > 0 && verdictWith(lost) === "valid" && verdictWith(others) !== "valid";
+  return isNeeded ? lostSentence(writer, invalid, true) : undefined;
 }
 
 /**
@@ -128,14 +147,7 @@ function explainByLostEffect(suspect: FileOperation, invalid: Invalid): string |
   if (lost.length === 0) return undefined;
   const before = beforeReturn(suspect, history.operations, model);
   const tried = lost.slice(-Math.ceil(TRIED / Math.max(1, before.length / 1000)));
-  const found = tried.findLast((one) => {
-    // Its process went on, so it gets one of its own.
-    const operations = [...before, { ...open(one), process: -1 }];
-    return isExplained(
-      operations.sort((a, b) => a.invoked - b.invoked),
-      model,
-    );
-  });
+  const found = tried.findLast((one) => isExplained(withPossible(before, [one]), model));
   return found && lostSentence(found, invalid);
 }
 
