@@ -74,6 +74,23 @@ describe("a client that is never answered", () => {
     );
   });
 
+  it.each([
+    [["redirect", "redirect"], 400_000, "no response other than redirects"],
+    [["redirect", "fail"], 400_000, "no successful response"],
+    [["ok"], 400_000, "no response in time"],
+    [["redirect", "ok"], 400_000, "no successful response in time"],
+    [["redirect"], 1_000, "no response"],
+    [["ok"], 3_400_000, "no response"],
+  ])("is not said to have got nothing if %j arrive at %d µs while it waits", (kinds, atUs, missing) => {
+    const answers = kinds.map((kind, i) => {
+      const message = { request: "c1#1", kind };
+      return { n: 90 + i, atUs, node: "c1", cause: 0, kind: "deliver", channel: "answer", from: "n1", message } as const;
+    });
+    expect(headlineAfter("too slow", "info", { timedOut: true }, [...run.trace, ...answers])).toContain(
+      `c1 got ${missing} for 3 s`,
+    );
+  });
+
   it("is first told that no server took over", () => {
     expect(headlineAfter("too slow", "info", {}, run.trace, { lostPrimary: "db1" })).toMatch(
       /^No server took over from the primary db1, which stayed down\. c1 got no successful response for 3 s, /,

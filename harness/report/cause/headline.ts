@@ -5,6 +5,7 @@ import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import { isOfApp } from "../../run/run.ts";
 import { describeFailedTakeover } from "../../run/servers/search-figures.ts";
+import type { NodeResponse } from "../../sim/contract/client-context.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { groupBy } from "../../text/group-by.ts";
 import type { Words } from "../reporter.ts";
@@ -221,8 +222,9 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
     others.length === 0 ? `the last request was ${last}` : `${open.length} operations were open, the first being ${last}`;
   const tried = lastError(run, clients, sinceUs);
   const before = tried === undefined ? "" : `; the last error was: ${tried}`;
-  const waited = formatRoughDuration(run.violation!.atUs - waitingSince(run, clients, sinceUs));
-  const missing = tried === undefined ? "no response" : "no successful response";
+  const startUs = waitingSince(run, clients, sinceUs);
+  const waited = formatRoughDuration(run.violation!.atUs - startUs);
+  const missing = describeMissing(run, clients, startUs, tried !== undefined);
   const { data, lostPrimary } = run.violation!;
   const advice = data?.["advice"];
   const takeover =
@@ -233,6 +235,22 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
     sentence: `${takeover}${clients.join(", ")} got ${missing} for ${waited}, ${calmOf(run)}; ${asked}${before}.${advice === undefined ? "" : ` ${visible(String(advice))}.`}`,
     operations: open,
   };
+}
+
+/** A redirect, or a response to a request that its client has given up, ends no operation. So only the trace shows them. */
+function describeMissing(run: TracedRun, clients: readonly string[], sinceUs: number, hasError: boolean): string {
+  const kinds = run.trace.flatMap((record) =>
+    record.kind === "deliver" &&
+    record.channel === "answer" &&
+    clients.includes(record.node) &&
+    record.atUs > sinceUs &&
+    record.atUs <= run.violation!.atUs
+      ? (record.message as NodeResponse).kind
+      : [],
+  );
+  if (!hasError && kinds.length > 0 && kinds.every((kind) => kind === "redirect")) return "no response other than redirects";
+  const isRefused = hasError || kinds.some((kind) => kind !== "ok");
+  return `no ${isRefused ? "successful " : ""}response${kinds.includes("ok") ? " in time" : ""}`;
 }
 
 /** Clients may be idle for a large part of the time since `sinceUs`, as they are before the last reads. They wait only after that. */

@@ -288,6 +288,13 @@ it("shows what the glue of a program decodes", async () => {
   expect(told).toMatch(/^n\d receives put \{insert: 2\} from n\d/m);
 });
 
+it("does not say that an item last appears when it enters a state that keeps it", async () => {
+  const device = glue("const edit = ({ item }) => items.push(item);", "inspect: () => ({ items }),");
+  const { ending } = await tellApp(device, forgetful);
+  expect(ending).toMatch(/^shyFly came into the state of device1 at 1000\S+ ms\./);
+  expect(ending).not.toMatch(/last appears|It left/);
+});
+
 it("says which tabs got the broadcast of an item", async () => {
   const page = glue(`const channel = new BroadcastChannel("edits");
     const edit = ({ item }) => { items.push(item); channel.postMessage(item); };`);

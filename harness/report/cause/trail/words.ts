@@ -102,8 +102,9 @@ export function sightingText({ how, carrier }: Sighting, value: Value): string {
   return `${kind === "miss" ? "misses the broadcast" : "broadcasts"} ${contents} on ${JSON.stringify(name)}`;
 }
 
-/** "at 12.000 ms, when server received it from device2" */
-function occasionOf({ how, carrier, record, node }: Sighting): string {
+/** "shyFly last appears at 12.000 ms, when server received it from device2." A state is seen only when it gains the value, and may keep it. */
+function lastSightingSentence({ how, carrier, record, node }: Sighting, item: string): string {
+  if (carrier.kind === "state") return `${item} came into the state of ${node} at ${ms(record.atUs)} ms.`;
   const sentTo = (record.kind === "fact" && record.page?.sentTo) || [];
   const did = {
     message:
@@ -115,9 +116,9 @@ function occasionOf({ how, carrier, record, node }: Sighting): string {
     statement: `${node} used it in a statement`,
     broadcast: `${node} broadcast it${sentTo.length === 0 ? "" : ` to ${listWords(sentTo)}`}`,
     miss: `${node} missed its broadcast`,
-    state: `${node} had it in its state`,
   }[carrier.kind];
-  return `at ${ms(record.atUs)} ms, when ${did}${carrier.kind === "message" ? fateOf(carrier).replace(", which", ", in a message that") : ""}`;
+  const fate = carrier.kind === "message" ? fateOf(carrier).replace(", which", ", in a message that") : "";
+  return `${item} last appears at ${ms(record.atUs)} ms, when ${did}${fate}.`;
 }
 
 /** Counts the carriers since the edit in which the value may be hidden. */
@@ -152,7 +153,7 @@ function endingOf(trail: Trail, last: Sighting, hasHidden: boolean): string[] {
     reader !== undefined && sightings.some(isMessage) && ![last.node, sightings[0]!.node, ...audience].includes(reader);
   const since = trail.removal === undefined ? "" : " after its removal";
   return [
-    `${item} last appears ${occasionOf(last)}.`,
+    lastSightingSentence(last, item),
     ...(drop === undefined
       ? []
       : [

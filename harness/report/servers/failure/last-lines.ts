@@ -81,7 +81,9 @@ function printedLines(run: TracedRun, node: string, shown: readonly string[] = [
   const own = trace.filter((record) => record.node === node);
   const logs = own
     .filter((record) => record.kind === "log")
-    .filter((record) => !repeatsMessage(trace, record) && record.event?.kind !== "break" && !isOfPlatform(record));
+    .filter((record) => !repeatsMessage(trace, record) && !isOfPlatform(record))
+    // The machine logs these, and not the program.
+    .filter(({ event }) => event?.kind !== "break" && event?.kind !== "listen");
   const printed = violation?.data?.["printed"];
   return shownContainers(own).flatMap((container) => {
     const lines = logs

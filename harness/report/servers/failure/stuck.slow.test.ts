@@ -57,8 +57,6 @@ it("shows refused attempts, held connections, open transactions and output, with
     "  3 open connections to db",
     "  transaction open on db since T; last statement at T: select pg_advisory_xact_lock(7) (worker.js:4)",
     "  waiting for a lock of worker since T on db: select pg_advisory_lock(7) (worker.js:6)",
-    "api printed last:",
-    "  listens on port 3000",
   ]);
 });
 
