@@ -19,7 +19,8 @@ export const simulationCodes = {
   },
   "missing-file": {
     class: "lacking",
-    means: "A Node.js program has tried to read a file that is in the project, but not on the simulated disk.",
+    means:
+      "A Node.js program has tried to read a file that is in the project, but not on the simulated disk. Or a page has fetched a file beside a module, and there is none.",
     place: "the path on the simulated disk",
   },
   "module-timer": {

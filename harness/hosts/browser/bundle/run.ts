@@ -4,6 +4,7 @@ import { evaluateModule, refuse } from "../../nodejs/builtins/refused.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { memoized } from "../../nodejs/modules/memoized.ts";
+import { noteFileUrl, serveFilesOf } from "../network/site-files.ts";
 import { urlPathOf } from "./urls.ts";
 
 /** What a bundle needs of the page in which it runs. */
@@ -21,6 +22,8 @@ interface Helpers {
   readonly env: object;
   /** The `import.meta` of the module at this path. */
   meta(path: string): object;
+  /** Stands for `URL` in `new URL(name, import.meta.url)`. */
+  readonly FileUrl: unknown;
   builtin(name: string): unknown;
   module(path: string, make: () => Wrapper): Wrapper;
   nextTask(): Promise<void>;
@@ -39,6 +42,13 @@ function helpersFor({ proc, variables, builtin, origin, queueTask }: ScriptHost)
       const url = origin + urlPathOf(path);
       return { url, env, resolve: (name: string) => new URL(name, url).href };
     }),
+    FileUrl: new Proxy(URL, {
+      construct(_, [name, base]: string[]) {
+        const url = new URL(name!, base);
+        noteFileUrl(proc, url);
+        return url;
+      },
+    }),
     builtin,
     module: (path, make) => ({ run: (...args) => evaluateModule(proc, path, () => Object.values(make())[0]!(...args)) }),
     nextTask: () => new Promise((done) => queueTask(done)),
@@ -56,6 +66,7 @@ function helpersFor({ proc, variables, builtin, origin, queueTask }: ScriptHost)
 /** Resolves when the last module has run. */
 export function runBundle(code: Code, host: ScriptHost): unknown {
   host.proc.modules++;
+  serveFilesOf(host.proc, code);
   const [run, rebind] = code.compile(code.read(code.packed.entry)).bind(host.variables, {});
   if (rebind !== undefined) host.rebindWith(rebind);
   return (run.call(helpersFor(host)) as () => Promise<void>)();

@@ -56,7 +56,10 @@ export function toScript(code: string, map: string, paths: Paths, folder: string
       delayImport(node, wrappers, text);
       replaceSearchForGlobal(node, text);
     },
-    NewExpression: (node) => replaceSearchForGlobal(node, text),
+    NewExpression(node) {
+      replaceSearchForGlobal(node, text);
+      markFileUrl(node, text);
+    },
     ImportExpression: ({ start }) => text.replace({ start, end: start + "import".length }, `${helpers}.importUrl`),
     MetaProperty(node) {
       if (node.meta.name !== "import") return;
@@ -130,6 +133,12 @@ function delayImport(call: CallExpression, wrappers: ReadonlySet<string>, text: 
   const isModule = body.type === "SequenceExpression" && body.expressions[1]?.type === "Identifier";
   const inner = isModule ? body.expressions[0] : calleeOf(body) === "__toESM" ? (body as CallExpression).arguments[0] : undefined;
   if (isMethodCall(first, "resolve") && wrappers.has(calleeOf(inner))) text.replace(first, `${helpers}.nextTask()`);
+}
+
+/** Lets the simulation know that `new URL(name, import.meta.url)` means a file of the project. */
+function markFileUrl({ callee, arguments: [, base] }: NewExpression, text: MappedText): void {
+  const isOfModule = base?.type === "MemberExpression" && base.object.type === "MetaProperty";
+  if (isOfModule && callee.type === "Identifier" && callee.name === "URL") text.replace(callee, `${helpers}.FileUrl`);
 }
 
 /** Libraries find the global object with `Function("return this")()`, which would give that of Node.js. */

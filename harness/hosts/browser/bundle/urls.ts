@@ -1,6 +1,15 @@
 /** The URLs of a page's files, for `?url` and `import.meta.url`. They keep the folders, so a URL relative to a module names the file beside it. */
 
+import { unescape as unescapeUrl } from "node:querystring";
+
 /** `path`: as the program sees it. As in Vite, the folder `public` is the top of the site. */
 export function urlPathOf(path: string): string {
   return encodeURI(path.startsWith("/app/public/") ? path.slice("/app/public".length) : path.replace(/^\/app/, "/assets"));
+}
+
+/** The inverse of `urlPathOf`, for a file outside `public`. Undefined if no file can have this URL. */
+export function pathOfUrl(pathname: string): string | undefined {
+  if (!pathname.startsWith("/assets/")) return undefined;
+  const path = unescapeUrl(pathname).replace("/assets", "/app");
+  return /\0|[/\\]\.\.(?:[/\\]|$)/.test(path) ? undefined : path;
 }

@@ -9,6 +9,7 @@ import { type Call, readCall } from "./call.ts";
 import { HttpClient } from "./http-client.ts";
 import { createResponse } from "./response.ts";
 import type { NetworkScope } from "./scope.ts";
+import { fetchSiteFile } from "./site-files.ts";
 import { transfer } from "./transfer.ts";
 
 /** The Fetch standard's limit for the bodies of all unfinished requests of a page that have `keepalive`, in bytes. */
@@ -56,7 +57,9 @@ export function createFetch(scope: NetworkScope, builtin: (name: string) => unkn
       const body = await unread?.arrayBuffer();
       given.signal?.throwIfAborted();
       const call = body === undefined ? given : { ...given, body: Buffer.from(body) };
-      const response = await (/^https?:$/.test(call.url.protocol) ? transfer(client, call) : fetchLocal(scope, call));
+      const response = await (/^https?:$/.test(call.url.protocol)
+        ? (fetchSiteFile(scope, call) ?? transfer(client, call))
+        : fetchLocal(scope, call));
       if (response === undefined) throw networkError();
       return response;
     } finally {

@@ -52,6 +52,7 @@ export class Code {
   private readonly late = new Map<string, LateLoad>();
   private readonly packages = new Map<string, string | undefined>();
   private readonly data = new Map<string, AddedFiles>();
+  private readonly files = new Map<string, Buffer | undefined>();
   private readonly isProvided = memoized(isProvided);
   private readonly written = new Map<string, Source>();
   /** The project's own files in the bundle, without those that a run has loaded later. */
@@ -165,6 +166,16 @@ export class Code {
     const added = addedFiles(paths, (path) => outsideProcess(() => this.noted(["readData", path], this.sources.readData(path))));
     this.data.set(folder, added);
     return added;
+  }
+
+  /** The bytes of a file that a page fetches from its own site. Undefined if the project has no such file. */
+  fileAt(path: string): Buffer | undefined {
+    if (!this.files.has(path))
+      this.files.set(
+        path,
+        outsideProcess(() => this.noted(["readFile", path], this.sources.readFile(path))),
+      );
+    return this.files.get(path);
   }
 
   /** What the program has looked up on the real disk so far, in order. */

@@ -7,7 +7,7 @@ import type { Sources } from "./sources.ts";
 /** A method of `Sources` with its arguments. */
 export type Lookup =
   | readonly [method: "find", name: string, from: string, way: LoadKind]
-  | readonly [method: "read" | "packageOf" | "listData" | "readData", path: string]
+  | readonly [method: "read" | "packageOf" | "listData" | "readData" | "readFile", path: string]
   | readonly [method: "pathOf", file: string];
 
 /** A lookup and a hash of its result. Plain data. */

@@ -4,7 +4,7 @@
  * for every run, as it depends on the project's files alone.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { withLf } from "../../../text/line-ends.ts";
@@ -127,6 +127,12 @@ export class Sources {
   /** `path` comes from `listData`. */
   readData(path: string): Buffer {
     return readFileSync(this.files.get(path)!);
+  }
+
+  /** The bytes of any file of the project or its packages. Undefined if there is no such file. */
+  readFile(path: string): Buffer | undefined {
+    const file = this.fileAt(path);
+    return file !== undefined && existsSync(file) && statSync(file).isFile() ? readCode(file) : undefined;
   }
 
   /** The path at which the program sees a real file. */

@@ -1,0 +1,41 @@
+import { describe, expect, it } from "vitest";
+import { runPage } from "../testing/pages.ts";
+
+/** Exports `add`. Every byte is below 128, so it can be written as text. */
+const wasm = Buffer.from("0061736d0100000001070160027f7f017f030201000707010361646400000a09010700200020016a0b", "hex").toString();
+
+describe("files beside a module", () => {
+  it("are fetched by URL, also from a package and while offline, and other URLs reach the server", async () => {
+    const page = `import url from "./a b.txt?url"; import { data } from "lib";
+      await new Promise((done) => setTimeout(done, 500));
+      for (const one of [url, data]) console.log(await (await fetch(one)).text());
+      await new Promise((done) => setTimeout(done, 1500));
+      console.log(await (await fetch("/assets/route.txt")).text());`;
+    const files = {
+      "a b.txt": "own",
+      "node_modules/lib/index.js": 'const name = "data"; export const data = new URL(name + ".bin", import.meta.url);',
+      "node_modules/lib/data.bin": "of the package",
+    };
+    const server = 'import { createServer } from "node:http"; createServer((_, response) => response.end("served")).listen(80);';
+    const { lines } = await runPage({ page, files, server, faults: [{ offline: "tab", at: "100ms", for: "1s" }] });
+    expect(lines("tab")).toEqual(["own", "of the package", "served"]);
+  });
+
+  it("are compiled once by WebAssembly's streaming functions, which refuse another type", async () => {
+    const page = `const get = () => fetch(new URL("./add.wasm", import.meta.url));
+      const { instance, module } = await WebAssembly.instantiateStreaming(get());
+      console.log(instance.exports.add(1, 2), module === await WebAssembly.compileStreaming(get()));
+      await WebAssembly.compileStreaming(new Response("")).catch((error) => console.log(error.name));`;
+    const { lines, run } = await runPage({ page, files: { "add.wasm": wasm } });
+    expect([run.verdict, ...lines("tab")]).toEqual(["valid", "3 true", "TypeError"]);
+  });
+
+  it("cost the run its verdict if they are missing, with the line that names them", async () => {
+    const page = '\nconst url = new URL("./gone.wasm", import.meta.url);\nawait WebAssembly.instantiateStreaming(fetch(url));';
+    const { run } = await runPage({ page });
+    expect(run.verdict).toBe("unknown");
+    expect(run.observations).toContainEqual(
+      expect.objectContaining({ code: "missing-file", text: expect.stringMatching(/page\.js:2: the page fetches gone\.wasm/) }),
+    );
+  });
+});

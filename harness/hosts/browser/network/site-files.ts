@@ -1,0 +1,89 @@
+/**
+ * Serves the files beside a page's modules, which a bundler would copy to the site. Like the page's script, they need no network.
+ *
+ * `new URL("./add.wasm", import.meta.url)` in src/page.js is /assets/src/add.wasm. The app's server may have routes below /assets too, so a
+ * URL without a file goes to the network, unless the page has made it from `import.meta.url`.
+ */
+
+import { extname } from "node:path/posix";
+import type { AppProcess } from "../../nodejs/app-process.ts";
+import { notice } from "../../nodejs/diagnostics/notices.ts";
+import type { Code } from "../../nodejs/modules/code.ts";
+import { lineNow } from "../../nodejs/places.ts";
+import { pathOfUrl } from "../bundle/urls.ts";
+import { Body, BodyFeed } from "./body.ts";
+import type { Call } from "./call.ts";
+import { createResponse } from "./response.ts";
+import type { NetworkScope } from "./scope.ts";
+
+const contentTypes: Readonly<Record<string, string>> = {
+  ".wasm": "application/wasm",
+  ".js": "text/javascript",
+  ".mjs": "text/javascript",
+  ".json": "application/json",
+  ".html": "text/html",
+  ".css": "text/css",
+  ".txt": "text/plain",
+  ".svg": "image/svg+xml",
+  ".png": "image/png",
+  ".jpg": "image/jpeg",
+};
+
+interface Site {
+  readonly code: Code;
+  /** By the path of each URL that was made from `import.meta.url`: the line that made it. */
+  readonly lines: Map<string, string | undefined>;
+}
+
+const sites = new WeakMap<AppProcess, Site>();
+
+/** Lets a process fetch the files of the project that `code` comes from. */
+export function serveFilesOf(proc: AppProcess, code: Code): void {
+  if (!sites.has(proc)) sites.set(proc, { code, lines: new Map() });
+}
+
+/** The running line has made this URL from `import.meta.url`. */
+export function noteFileUrl(proc: AppProcess, url: URL): void {
+  sites.get(proc)?.lines.set(url.pathname, lineNow());
+}
+
+type Scope = Pick<NetworkScope, "app" | "url">;
+
+const pathOf = (scope: Scope, url: URL): string | undefined =>
+  url.origin === scope.url.origin ? pathOfUrl(url.pathname) : undefined;
+
+/** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
+export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
+  const path = pathOf(scope, url);
+  return path === undefined ? undefined : sites.get(scope.app)?.code.fileAt(path);
+}
+
+/** Whether the URL was made from `import.meta.url`. If so, its file is observed as missing. */
+function reportMissing(scope: Scope, url: URL): boolean {
+  const [path, lines] = [pathOf(scope, url), sites.get(scope.app)?.lines];
+  if (path === undefined || lines?.has(url.pathname) !== true) return false;
+  const advice = "correct the path, which is relative to the module, or build the file first";
+  const sentence = `the page fetches ${path.slice("/app/".length)}, and the project has no such file; ${advice}`;
+  notice("missing-file", sentence, lines.get(url.pathname), { place: path });
+  return true;
+}
+
+/** Undefined if the request is one for the network. The promise rejects with the reason of the call's signal. */
+export function fetchSiteFile(scope: NetworkScope, { url, method, signal }: Call): Promise<Response> | undefined {
+  if (method !== "GET" && method !== "HEAD") return undefined;
+  const bytes = siteFileAt(scope, url);
+  if (bytes === undefined && !reportMissing(scope, url)) return undefined;
+  const feed = new BodyFeed(scope, signal);
+  const body = new Body(feed);
+  if (bytes !== undefined && method === "GET") feed.add(bytes);
+  feed.end(true);
+  const type = contentTypes[extname(url.pathname)] ?? "application/octet-stream";
+  const head =
+    bytes === undefined
+      ? { status: 404, statusText: "Not Found", headers: {} }
+      : { status: 200, statusText: "OK", headers: { "content-type": type, "content-length": String(bytes.length) } };
+  return new Promise<void>((resolve) => scope.post("network", resolve, scope.hopMs())).then(() => {
+    signal?.throwIfAborted();
+    return createResponse({ ...head, url: url.href.replace(/#.*/, ""), type: "basic", redirected: false }, body);
+  });
+}
