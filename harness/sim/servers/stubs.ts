@@ -16,16 +16,18 @@ export interface EffectSource {
   readonly idempotencyKey?: string;
 }
 
-/** The longest of the routes that covers a request such as "POST /charges/7". A path also covers the paths below it. */
-export function findRoute(routes: readonly string[], request: string): string | undefined {
-  const covering = routes.filter((route) => request === route || request.startsWith(`${route.replace(/\/$/, "")}/`));
-  return covering.sort((a, b) => b.length - a.length)[0];
-}
-
-/** The name of the effect that a request has. */
+/**
+ * The name of the effect that a request such as "POST /charges/7/capture" has. A star in a route stands for one segment, and the route with
+ * the fewest stars wins. A path below a route is another operation, so it does not match.
+ */
 export function effectOf(effects: EffectRoutes, request: string): string | undefined {
-  const route = findRoute(Object.values(effects), request);
-  return Object.keys(effects).find((name) => effects[name] === route);
+  const segmentsOf = (text: string): string[] => text.replace(/\/$/, "").split("/");
+  const own = segmentsOf(request);
+  const matches = (route: readonly string[]): boolean =>
+    route.length === own.length && route.every((segment, i) => segment === "*" || segment === own[i]);
+  const starsOf = (name: string): number => effects[name]!.split("*").length;
+  const matching = Object.keys(effects).filter((name) => matches(segmentsOf(effects[name]!)));
+  return matching.sort((a, b) => starsOf(a) - starsOf(b))[0];
 }
 
 export interface StubRule {

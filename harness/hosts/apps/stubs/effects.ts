@@ -5,6 +5,7 @@
  * - A retry with the same key, path and fields gets the effect's successful response, whatever a fault has made of the first one.
  * - The same key with another path or other fields gets 400, and a retry while the first request is still running gets 409.
  * - A request that was refused leaves no key behind.
+ * - Each host name stands for a provider of its own, which does not know the keys of the others.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -13,6 +14,7 @@ import { orElse } from "../../../text/or-else.ts";
 
 export interface EffectRequest extends EffectSource {
   readonly effect: string;
+  readonly host: string;
   /** Its method and URL. */
   readonly target: string;
   readonly fields: object;
@@ -55,6 +57,7 @@ const numberIn = (text: string): number | undefined => (/^-?(?:0|[1-9]\d{0,14})$
 
 export class Effects {
   private readonly host: EffectHost;
+  /** By host name and key. */
   private readonly byKey = new Map<string, Stored>();
   private count = 0;
 
@@ -64,7 +67,8 @@ export class Effects {
 
   handle(request: EffectRequest, responder: Responder): void {
     const { effect, target, fields, caller, idempotencyKey } = request;
-    const earlier = idempotencyKey === undefined ? undefined : this.byKey.get(idempotencyKey);
+    const key = idempotencyKey === undefined ? undefined : `${request.host} ${idempotencyKey}`;
+    const earlier = key === undefined ? undefined : this.byKey.get(key);
     if (earlier !== undefined) return void respondToRetry(earlier, request, responder);
 
     const fault = this.host.takeFault(effect);
@@ -73,7 +77,7 @@ export class Effects {
 
     const { response = { id: `${effect}_${++this.count}` } } = request;
     const stored: Stored = { target, fields, response, isRunning: fault?.response === "late" };
-    if (idempotencyKey !== undefined) this.byKey.set(idempotencyKey, stored);
+    if (key !== undefined) this.byKey.set(key, stored);
     this.host.recordFact(effect, { ...fields, ...(idempotencyKey && { idempotencyKey }), ...(caller && { caller }) });
 
     if (fault === undefined) responder.send(200, response);

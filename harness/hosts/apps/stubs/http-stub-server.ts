@@ -1,7 +1,6 @@
 /** The server of `httpStub()`, in the simulation and in live runs. It records every request, and responds with status 200 unless that is an effect. */
 
 import type { IncomingMessage } from "node:http";
-import { findRoute } from "../../../sim/servers/stubs.ts";
 import type { HttpStubOptions } from "../../common/define.ts";
 import { builtinOf, serveRecord } from "../../common/stub-record.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
@@ -25,6 +24,12 @@ export interface StubHooks {
   onDefault(sentence: string, address: string): void;
   /** Returns false if the request is no effect. Otherwise it responds. */
   handleEffect?(request: StubRequest, responder: Responder): boolean;
+}
+
+/** The longest of the routes that covers a request such as "POST /charges/7". A path also covers the paths below it. */
+function findRoute(routes: readonly string[], request: string): string | undefined {
+  const covering = routes.filter((route) => request === route || request.startsWith(`${route.replace(/\/$/, "")}/`));
+  return covering.sort((a, b) => b.length - a.length)[0];
 }
 
 export function serveHttpStub(proc: Pick<AppProcess, "globals">, id: string, responses: Responses, hooks: StubHooks): void {

@@ -84,7 +84,7 @@ function startHttpStub(proc: AppProcess, { responses, effects: routes, keyHeader
     const [caller, key] = [host.resolve(address), headers[keyHeader]];
     const source = { ...(caller && { caller }), ...(key && { idempotencyKey: String(key) }) };
     const fields = fieldsOf(headers["content-type"] ?? "", body);
-    effects.handle({ effect, target: `${method} ${url}`, fields, response, ...source }, responder);
+    effects.handle({ effect, host: headers.host ?? "", target: `${method} ${url}`, fields, response, ...source }, responder);
     return true;
   };
   const onDefault: StubHooks["onDefault"] = (sentence, address) => noteInvented({ address, atMs: host.now(), sentence });

@@ -99,6 +99,23 @@ describe("the effects of httpStub()", () => {
     expect([lines, facts.length]).toEqual([expected, 1]);
   });
 
+  it("matches whole paths, and keeps the keys of each host apart", async () => {
+    const effects = '{ charged: "POST /charges", captured: "POST /charges/*/capture", held: "POST /charges/all/capture" }';
+    const post = (url: string, key: string): string => print(url, `{ method: "POST", headers: { "idempotency-key": "${key}" } }`);
+    const { lines } = await run(
+      `pay: httpStub({ hosts: ["a.test", "b.test"], effects: ${effects} })`,
+      [
+        post("https://a.test/charges", "1"),
+        post("https://b.test/charges/", "1"),
+        post("https://a.test/charges/ch_1", "2"),
+        post("https://a.test/charges/ch_1/capture", "3"),
+        post("https://a.test/charges/all/capture", "4"),
+      ].join("\n"),
+    );
+    const ids = lines.slice(0, 5).map((line) => JSON.parse(line).id);
+    expect(ids).toEqual(["charged_1", "charged_2", undefined, "captured_3", "held_4"]);
+  });
+
   it("refuses an effect without a method, and one with the name of a role", async () => {
     await expect(run('pay: httpStub({ effects: { charged: "/charges" } })', "")).rejects.toThrow('found {"charged":"/charges"}');
     await expect(run('pay: httpStub({ effects: { api: "POST /a" } })', "")).rejects.toThrow(

@@ -53,8 +53,9 @@ export interface HttpStubOptions extends Pick<AppRole, "hosts"> {
    */
   readonly responses?: Readonly<Record<string, unknown>>;
   /**
-   * The requests that have an effect, by the name of the effect: `{ charged: "POST /charges" }`. Each request is recorded as a
-   * fact with the fields of its JSON or form body, unless it repeats an idempotency key. This works only in the simulation.
+   * The requests that have an effect, by the name of the effect: `{ charged: "POST /charges" }`. The whole path must match, and a
+   * star stands for one segment. Each request is recorded as a fact with the fields of its JSON or form body, unless it repeats an
+   * idempotency key. This works only in the simulation.
    */
   readonly effects?: Readonly<Record<string, string>>;
   /** The header that has the idempotency key of an effect. Default: "Idempotency-Key". */

@@ -41,5 +41,6 @@ it("calls no job lost that was not waited for", () => {
 
 it("finds the job in a nested field, and names it by that", () => {
   expect([jobIn({ metadata: { order_id: 3 } }, "metadata.order_id"), jobIn({ "a[b]": "3" }, "a[b]")]).toEqual(["3", "3"]);
+  expect(jobIn({ "items[0][order]": 3 }, "items.0.order")).toBe("3");
   expect(["metadata.order_id", "metadata[orderId]", "id"].map(nounOf)).toEqual(["order", "order", "job"]);
 });

@@ -43,8 +43,9 @@ export function earlyEffectOf(job: Job, names: readonly string[]): { effect: Job
   return place < 0 ? undefined : { effect: firsts[place]!, skipped: names[place]! };
 }
 
-/** The value of a field, which may be a path such as "metadata.order". Undefined unless it is a number or a text. */
+/** The value of a field, which may be a path such as "metadata.order". A form writes that as "metadata[order]". Undefined unless it is a number or a text. */
 export function jobIn(data: unknown, field: string): string | undefined {
-  const value: unknown = Object(data)[field] ?? field.split(".").reduce((part, name) => Object(part)[name], data);
+  const nested = field.split(".").reduce((part, name) => Object(part)[name], data);
+  const value: unknown = Object(data)[field] ?? nested ?? Object(data)[field.replace(/\.([^.]+)/g, "[$1]")];
   return typeof value === "string" || typeof value === "number" ? String(value) : undefined;
 }
