@@ -123,7 +123,9 @@ export function appSupervisor({ isAppStarting, expectedExits, mustKeepRunning }:
     const hasGivenUp = code !== 0 && crash?.isAccidental !== true;
     const isRemoved = ctx.roster?.standingOf(host.id) === "removed";
     const isJoining = isChanging(host) && (crash === undefined || (hasGivenUp && !hasListened));
-    const isHindered = hasGivenUp && !hasListened && !isCalm && ended.peerError !== undefined;
+    // A server may listen before it has reached its peers. Once the faults have ended, its failed starts count.
+    const isAmidFaults = ended.peerError?.isLastEvent === true && ctx.sinceFaultUs < startingMs * 1_000;
+    const isHindered = hasGivenUp && (!hasListened || isAmidFaults) && !isCalm && ended.peerError !== undefined;
     const awaitsPeer = isJoining || isHindered || (hasGivenUp && isAppStarting?.() === true && ++earlyExits <= maxEarlyExits);
     const node = { expectedExits, isCalm, isDamaged, isRemoved, awaitsPeer, isTerminating: wasTerminating };
     // An operation that starts a process gets its failure as the response.
