@@ -85,18 +85,23 @@ function timedKill(nodes: readonly NodeId[], atUs: number, forUs: number): Aimed
 }
 
 /** The stub's fault begins before a request is sent, so it meets at least that one. */
-function badResponseAt(step: Step, responses: readonly BadResponse[], maxUs: number): ReturnType<Column["aimAt"]> {
+function badResponseAt(
+  step: Step,
+  responses: readonly BadResponse[],
+  maxUs: number,
+  minUs = 100_000,
+): ReturnType<Column["aimAt"]> {
   if (step.kind !== "effect" || !hasMomentBefore(step)) return undefined;
   const generate = (chance: Chance): AimedFault[] => {
     const place = { ...atWorker("before", step, chance), target: { nodes: [step.peer!] } };
-    const forUs = 1_000 * chance.between(100, maxUs / 1_000);
+    const forUs = 1_000 * chance.between(minUs / 1_000, maxUs / 1_000);
     return faultAt("bad-response", step, place, { response: chance.pick(responses), effect: step.name }, forUs);
   };
   return { fault: "bad-response", generate };
 }
 
 function lostResponse(step: Step): ReturnType<Column["aimAt"]> {
-  if (step.kind !== "request") return badResponseAt(step, ["none", "late"], 12 * second);
+  if (step.kind !== "request") return badResponseAt(step, ["none"], 12 * second);
   const generate = (chance: Chance): AimedFault[] => {
     const nth = nthOf(timesOf(step), chance);
     const moment = { place: "after", what: "receive", name: step.request!, by: step.peer!, nth, fromUs: 0 } as const;
@@ -142,6 +147,8 @@ const columns: readonly Column[] = [
   },
   { name: "long pause", aimAt: longPause },
   { name: "refusal", aimAt: (step) => badResponseAt(step, [429, 503], 2 * second) },
+  // It must outlast the worker's timeout, so that a retry arrives while the first request is still running.
+  { name: "late response", aimAt: (step) => badResponseAt(step, ["late"], 40 * second, 12 * second) },
 ];
 
 /** A submit often writes twice, as to a table and a queue. This kills the servers that take submits after the first write, and at random times around later submits. */

@@ -40,7 +40,7 @@ export function lastLinesOf(run: TracedRun): string[] {
     record.kind === "statement" && record.from !== record.node ? [record.node] : [],
   );
   const excluded = new Set([...clients, ...databases, ""]);
-  const printing = run.trace.flatMap(({ kind, node }) => (kind === "log" && !excluded.has(node) ? [node] : []));
+  const printing = run.trace.flatMap((record) => (isOfProgram(record) && !excluded.has(record.node) ? [record.node] : []));
   // A process that has lost a peer for good is the likeliest cause.
   const isCutOff = (node: string): boolean => states.get(node)!.isCutOff;
   const nodes = [...new Set([...failed, ...[...states.keys()].filter(isCutOff), ...states.keys(), ...printing])];
@@ -75,15 +75,18 @@ function shownContainers(own: readonly TraceRecord[]): (string | undefined)[] {
   return latest.length === 0 ? [undefined] : [...new Set(latest)].slice(0, maxContainers);
 }
 
+/** Whether it is a line that the program has logged. The machine logs broken connections and opened ports. */
+function isOfProgram(record: TraceRecord): boolean {
+  return record.kind === "log" && record.event?.kind !== "break" && record.event?.kind !== "listen";
+}
+
 /** `shown`: lines to leave out. */
 function printedLines(run: TracedRun, node: string, shown: readonly string[] = []): string[] {
   const { violation, trace } = run;
   const own = trace.filter((record) => record.node === node);
   const logs = own
     .filter((record) => record.kind === "log")
-    .filter((record) => !repeatsMessage(trace, record) && !isOfPlatform(record))
-    // The machine logs these, and not the program.
-    .filter(({ event }) => event?.kind !== "break" && event?.kind !== "listen");
+    .filter((record) => isOfProgram(record) && !repeatsMessage(trace, record) && !isOfPlatform(record));
   const printed = violation?.data?.["printed"];
   return shownContainers(own).flatMap((container) => {
     const lines = logs

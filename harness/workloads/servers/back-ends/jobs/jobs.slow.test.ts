@@ -25,7 +25,7 @@ writeFiles(folder, {
     });`,
   "server.js": `import fs from "node:fs";
     import http from "node:http";
-    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0 } = process.env;
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY } = process.env;
     const wait = (ms) => new Promise((done) => setTimeout(done, ms));
     const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
     const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
@@ -33,7 +33,9 @@ writeFiles(folder, {
       const headers = NO_KEY === path ? {} : { "idempotency-key": path + order };
       while (!fs.existsSync("/data/" + path + "-" + order)) {
         const request = { method, headers, body: JSON.stringify({ order }), signal: AbortSignal.timeout(1000) };
-        if ((await fetch("https://pay.test/" + path + below, request).catch(() => ({}))).ok) mark(path + "-" + order);
+        const { ok, status } = await fetch("https://pay.test/" + path + below, request).catch(() => ({}));
+        if (NEW_KEY && status === 409) headers["idempotency-key"] += "x";
+        if (ok) mark(path + "-" + order);
         else await wait(200);
       }
     }
@@ -93,11 +95,16 @@ it("shrinks to the failing order, which keeps its number, in few runs", async ()
 });
 
 it("passes the correct server, and strikes each step with each fault that applies", async () => {
-  const { status } = await run(effects, tolerated, "runs: 27", 'env: { MAIL: "yes" }');
+  const { status } = await run(effects, tolerated, "runs: 30", 'env: { MAIL: "yes" }');
   const [{ metrics }] = JSON.parse(readFileSync(join(folder, "out/summary.json"), "utf8")).campaigns;
   const rows: { step: string; runs: object }[] = metrics.stepFaults;
   const struck = rows.map(({ step, runs }) => [step, Object.values(runs).filter((count) => count > 0).length]);
-  expect([status, Object.fromEntries(struck)]).toEqual([0, { submit: 1, charged: 6, "PUT /mails/* to provider": 4, shipped: 7 }]);
+  expect([status, Object.fromEntries(struck)]).toEqual([0, { submit: 1, charged: 7, "PUT /mails/* to provider": 4, shipped: 8 }]);
+});
+
+it("finds a worker that takes a new key while its first request is still running", async () => {
+  const { text } = await run(effects, "faults: [tolerated]", "runs: 15", 'env: { SLEEP: "10", NEW_KEY: "yes" }');
+  expect(text).toMatch(/was charged twice.* with: late.* -> 409 .* charged \{/);
 });
 
 it("is inconclusive while a step has met no fault, unless that is allowed", async () => {
@@ -112,21 +119,22 @@ it("lets a listed fault that repeats reach a late step", async () => {
   expect((await run(effects, fault, "runs: 3", "env: { NO_KEY: shipments }")).text).toContain("was shipped twice");
 });
 
-it("waits for a job behind a lease of a quarter of an hour, and says how long it took", async () => {
+it("waits for a job behind a lease of four hours, and says how long it took", async () => {
   const kill = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
-  const { status, text } = await run(effects, kill, "runs: 1", 'env: { SLEEP: "10", LEASE: "900000", POLL: "200" }');
-  expect([status, text]).toEqual([0, expect.stringMatching(/order \d+ took 15m/)]);
+  const { status, text } = await run(effects, kill, "runs: 1", 'env: { SLEEP: "10", LEASE: "14400000", POLL: "1000" }');
+  expect([status, text]).toEqual([0, expect.stringMatching(/order \d+ took 4h/)]);
 });
 
 it.each([
   ["", "Nothing was left to happen"],
-  ["200", "The run went on for 2"],
+  ["1000", "The run went on for 5h"],
 ])("calls a dropped job lost, with a poll of '%s' ms", async (poll, reason) => {
   const { status, text } = await run(effects, "runs: 1", `env: { SLEEP: "10", DROP: "1002", POLL: "${poll}" }`);
   expect([status, text]).toEqual([
     1,
     expect.stringContaining(`order 1002 was accepted and charged, but never shipped. ${reason}`),
   ]);
+  expect(text).not.toContain("listens on port");
 });
 
 it("sleeps for days if nothing polls, and otherwise refuses with an estimate", async () => {

@@ -1,7 +1,7 @@
 /**
  * Waits for jobs that are not done yet, so that one which is merely late is not called lost.
  *
- * The problem: after a kill, a job may wait for a lease of a quarter of an hour, and a workflow may sleep for days. No single timeout fits,
+ * The problem: after a kill, a job may wait for a lease of several hours, and a workflow may sleep for days. No single timeout fits,
  * and virtual time is free only while nothing happens. So the wait is bounded by events, and ends in one of these ways:
  * - The jobs are done.
  * - *idle*: no event is left, so they never will be.
@@ -9,7 +9,7 @@
  * - *budget*: something polls, and the events are used up.
  * - *too-costly*: in the dry run, no job is done, or will be, within the events that one may take. They may all sleep, so none is called lost.
  *
- * Example: a queue polls every 5 s, and its jobs take 2 s. One that is missing is given up 20 minutes and 4 seconds after `settle`.
+ * Example: a queue polls every 5 s, and its jobs take 2 s. One that is missing is given up 5 hours and 4 seconds after `settle`, unless the events run out.
  */
 
 import type { GivenUp, PendingTimer } from "../../../../check/servers/jobs.ts";
@@ -22,7 +22,8 @@ import type { DriverContext } from "../../../run-driver.ts";
 export const maxEventsOfJob = 20_000;
 /** Until so many have passed, a wait is cheap, however long it lasts. */
 const cheapEvents = 3_000;
-const leaseUs = 20 * 60_000_000;
+/** It outlasts the longest default lease that we know of, which is Graphile Worker's four hours. */
+const leaseUs = 5 * 3_600_000_000;
 const longestUs = 400 * 86_400_000_000;
 const minStepUs = 100_000;
 
