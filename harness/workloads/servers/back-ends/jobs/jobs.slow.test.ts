@@ -25,7 +25,7 @@ writeFiles(folder, {
     });`,
   "server.js": `import fs from "node:fs";
     import http from "node:http";
-    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY } = process.env;
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF } = process.env;
     const wait = (ms) => new Promise((done) => setTimeout(done, ms));
     const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
     const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
@@ -39,7 +39,9 @@ writeFiles(folder, {
         else await wait(200);
       }
     }
+    const isDeaf = DEAF && marks("order").length > 0;
     async function drive(order, dueAt) {
+      if (isDeaf) return;
       await step("charges", order);
       if (MAIL) await step("mails", order, "PUT", "/" + Math.floor(Math.random() * 1e9));
       if (String(order) === DROP) return;
@@ -135,6 +137,14 @@ it.each([
     expect.stringContaining(`order 1002 was accepted and charged, but never shipped. ${reason}`),
   ]);
   expect(text).not.toContain("listens on port");
+});
+
+it("shrinks a run in which no job at all is done", async () => {
+  const kill = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
+  const env = 'env: { SLEEP: "10", DEAF: "yes", POLL: "200" }';
+  writeFiles(folder, { "c.yaml": ["app: ./a.app.js", "clients: 1", effects, kill, "runs: 1", env].join("\n") });
+  const { status, out } = await type(folder, "run", "c.yaml", "--workers", "1", "--out", "out");
+  expect([status, out]).toEqual([1, expect.stringMatching(/but never shipped.* 3 operations -> 1/s)]);
 });
 
 it("sleeps for days if nothing polls, and otherwise refuses with an estimate", async () => {

@@ -64,7 +64,9 @@ export class LateJobs {
       const reason = isIdle
         ? "idle"
         : this.reasonToEnd(longestJobUs ?? (progress.hasLaterJobs === true ? 0 : undefined), fromUs, fromEvents);
-      if (reason === "overdue" && longestJobUs === undefined) return;
+      // While no job is done, they may all sleep. But a run of shrinking repeats a loss, and its result is checked in full.
+      const mayAllSleep = progress.hasLaterJobs === true || this.context.mayEndEarly !== true;
+      if (reason === "overdue" && longestJobUs === undefined && mayAllSleep) return;
       if (reason !== undefined) {
         const [waitedUs, events] = [cluster.nowUs - this.healedUs, cluster.events - this.healedEvents];
         this.givenUp = { reason, waitedUs, events, timer: this.pendingTimer() };
