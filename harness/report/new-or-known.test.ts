@@ -157,9 +157,11 @@ describe("a limit that is exceeded beside a failure", () => {
     expect(render("gitlab", entries)).toMatch(/limit latency is new[^}]*"critical"/);
   });
 
-  it("is accepted if it is listed", () => {
-    expect(compare(slow, failuresOf(slow)).known.size).toBe(1);
-    expect(render("gitlab", failuresOf(slow).slice(1))).toMatch(/the limit is exceeded",[^}]*"info"/);
+  it("is accepted if it is listed with its figures", () => {
+    const figures = updateBaseline([], [slow]).filter((entry) => !isFailureEntry(entry));
+    expect(compare(slow, [...failuresOf(slow), ...figures]).known.size).toBe(1);
+    expect(compare(slow, failuresOf(slow)).inconclusive.size).toBe(1);
+    expect(render("gitlab", [...failuresOf(slow).slice(1), ...figures])).toMatch(/the limit is exceeded",[^}]*"info"/);
   });
 
   it("does not count in a scenario that expects a violation", () => {
