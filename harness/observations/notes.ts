@@ -16,10 +16,10 @@ export interface Classified extends Observation, Partial<Pick<CountedObservation
 /** So many observations of each class become notes. summary.json has the others. */
 const maxNotes = 10;
 
-function labelled({ class: observed, code }: Classified, text: string): string {
+function labelled({ class: observed, code, isListed }: Classified, text: string): string {
   if (observed === "allowed") return listed("allowed", text);
   if (observed === "excused") return listed(code === "unplanned-exit" ? "unplanned exit" : "excused", text);
-  if (observed === "gap") return notTested(text);
+  if (observed === "gap") return isListed ? listed("not found", text) : notTested(text);
   return observed === "advice" ? text : warning(text);
 }
 

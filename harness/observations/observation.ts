@@ -18,6 +18,8 @@ export interface ObservedDetails {
   readonly sparesVolume?: true;
   /** Set if a result shows it before anything else. */
   readonly isFirst?: true;
+  /** Set for a gap that every result lists in full, under "not found". */
+  readonly isListed?: true;
   /** How to declare that it is intended. `withAdvice` turns it into a part of the text. */
   readonly advice?: string;
   /** For a failure: when it first occurred, in µs. Default: the end of the run. */

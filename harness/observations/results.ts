@@ -54,6 +54,8 @@ export interface CodeRow {
   readonly means: string;
   /** What `at` of `allow` is compared with, as in "the source line". Absent if the observations have no place. */
   readonly place?: string;
+  /** Set if its observations count only in a run that would otherwise be a violation. Other runs drop them. */
+  readonly needsViolation?: true;
   /** For a failure that belongs to a built-in check. By default the observation's code is both the check and the code of its violation. */
   readonly violates?: {
     readonly family: "liveness" | "contract" | "checker" | "invariant";

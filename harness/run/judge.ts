@@ -12,7 +12,7 @@ import { KnownViolations } from "./known-findings.ts";
 import { maskedViolation } from "./masked-violation.ts";
 import { type Figures, figuresOf } from "./metrics/figures.ts";
 import { countKinds } from "./metrics/operation-kinds.ts";
-import { type Decision, decideWithObservations } from "./observed.ts";
+import { countedIn, type Decision, decideWithObservations } from "./observed.ts";
 import { additionsOf } from "./plan-additions.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, RunActivity, RunObservations, RunVerdict } from "./run.ts";
@@ -35,8 +35,14 @@ export function judgeRun(
     findings.push(found);
     return found;
   });
-  const observations = observationsOf(recorded, findings, checked);
-  const decision = decideWithObservations(checked, { scenario: prepared.scenario, observations, endUs: recording.endUs, known });
+  const seen = observationsOf(recorded, findings, checked);
+  const decision = decideWithObservations(checked, {
+    scenario: prepared.scenario,
+    observations: seen,
+    endUs: recording.endUs,
+    known,
+  });
+  const observations = countedIn(decision, seen);
   const finding = unlessUnstartable(decision.finding, reruns);
   if (finding.verdict === "unknown" && decision.decisive !== undefined)
     observations.push(...doubtedResults(prepared, checked, observations));

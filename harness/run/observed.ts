@@ -42,7 +42,22 @@ function withoutVerdict(lacking: Observation, checked: Finding): Finding {
  * `checked` is the finding of the checkers. Their violation comes before an observed failure, because it shows what the clients have
  * suffered. A run that could not be hosted keeps its reason.
  */
-export function decideWithObservations(checked: Finding, { scenario, observations, endUs, known }: ObservedRun): Decision {
+export function decideWithObservations(checked: Finding, run: ObservedRun): Decision {
+  const decision = decide(checked, { ...run, observations: run.observations.filter((one) => !needsViolation(one)) });
+  if (decision.finding.verdict !== "invalid") return decision;
+  const cause = run.observations.find((one) => needsViolation(one) && classOf(one, run.scenario.allow) === "lacking");
+  return cause === undefined ? decision : { finding: withoutVerdict(cause, decision.finding), decisive: cause };
+}
+
+const needsViolation = ({ code }: Observation): boolean => observationRows[code].needsViolation === true;
+
+/** The observations that count in a run with this decision. */
+export function countedIn({ finding, decisive }: Decision, observations: readonly Observation[]): Observation[] {
+  const hasViolation = finding.verdict === "invalid" || (decisive !== undefined && needsViolation(decisive));
+  return observations.filter((one) => hasViolation || !needsViolation(one));
+}
+
+function decide(checked: Finding, { scenario, observations, endUs, known }: ObservedRun): Decision {
   if (checked.verdict === "unknown" && checked.code === "cannot-host") return { finding: checked };
   const lacking = observations.find((one) => classOf(one, scenario.allow) === "lacking");
   if (lacking !== undefined) return { finding: withoutVerdict(lacking, checked), decisive: lacking };

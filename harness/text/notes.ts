@@ -4,7 +4,7 @@
  */
 
 const warningPrefix = "warning: ";
-const listLabels = ["unplanned exit", "excused", "allowed", "to accept", "outdated"] as const;
+const listLabels = ["unplanned exit", "excused", "allowed", "not found", "to accept", "outdated"] as const;
 const listPrefix = new RegExp(`^(?:${listLabels.join("|")}): `);
 const notTestedPrefix = "not tested: ";
 const anyPrefix = new RegExp(`^(?:${warningPrefix}|${listPrefix.source}|${notTestedPrefix})`);

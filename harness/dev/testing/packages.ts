@@ -58,6 +58,7 @@ export const packageSets = {
   databaseClients: fromNpm("hosts/simulated-databases/testing/clients", ...requiredOnly),
   faultyTabs: fromNpm("dev/testing/fixtures/packages/tabs/faulty", ...requiredOnly),
   fixedTabs: fromNpm("dev/testing/fixtures/packages/tabs/fixed", ...requiredOnly),
+  fileTabs: fromNpm("dev/testing/fixtures/packages/tabs/files", ...requiredOnly),
   frameworks: fromNpm("dev/testing/fixtures/frameworks"),
   jsdom: fromNpm("dev/testing/fixtures/packages/jsdom"),
   latestTabs: fromNpm("dev/testing/fixtures/packages/tabs/latest", ...requiredOnly),

@@ -7,6 +7,7 @@
  *     localStorage   a batch is written 5 s after its first change, and at most once for each minute since the origin was opened
  *     cookies        a batch is written 30 s after its first change
  *     IndexedDB      a commit reaches the operating system at once, which writes it within 30 s. A strict commit syncs all earlier ones
+ *     OPFS           the same for each change. A flush syncs the earlier changes of its file, and those of all directories
  *
  * For example, a page sets an item at 1 s, 4 s and 7 s. The first two are written at 6 s, and the third at 61 s. A kill at 20 s loses only
  * the third. Each storage loses its latest writes, and never one without those that followed it.
@@ -24,6 +25,12 @@ export interface PendingWrite {
   undo(): void;
 }
 
+/** A change in OPFS. */
+export interface FileChange extends PendingWrite {
+  /** Undefined for the change of a directory. */
+  readonly file: object | undefined;
+}
+
 /** How a browser ends without warning. `lostUs`: the age up to which the operating system loses writes, which is 0 for a kill. */
 export interface BrowserCrash {
   readonly cause: "kill" | "power-cut";
@@ -31,7 +38,7 @@ export interface BrowserCrash {
 }
 
 /** What a crash has undone, by storage. */
-export type Loss = Readonly<Record<"localStorage" | "cookies" | "transactions", readonly PendingWrite[]>>;
+export type Loss = Readonly<Record<"localStorage" | "cookies" | "transactions" | "files", readonly PendingWrite[]>>;
 
 const secondUs = 1_000_000;
 /** Linux writes changed pages back after this time. */
@@ -62,12 +69,21 @@ class Batch {
   }
 }
 
+/** Adds a write to those of its origin that the operating system has in its memory, and drops those that it has written by now. */
+function addUnsynced<Write extends PendingWrite>(byOrigin: Map<string, Write[]>, origin: string, write: Write): void {
+  const writes = byOrigin.get(origin) ?? [];
+  byOrigin.set(origin, writes);
+  writes.push(write);
+  while (writes[0]!.atUs <= write.atUs - writeBackUs) writes.shift();
+}
+
 const cookieBatch = (): Batch => new Batch((firstUs) => firstUs + 30 * secondUs);
 
 export class ProfileDisk {
   /** By origin. */
   private readonly items = new Map<string, Batch>();
   private readonly commits = new Map<string, PendingWrite[]>();
+  private readonly fileChanges = new Map<string, FileChange[]>();
   private cookies = cookieBatch();
 
   /** A page of this origin has loaded. */
@@ -85,10 +101,16 @@ export class ProfileDisk {
   }
 
   addCommit(origin: string, write: PendingWrite): void {
-    const commits = this.commits.get(origin) ?? [];
-    this.commits.set(origin, commits);
-    commits.push(write);
-    while (commits[0]!.atUs <= write.atUs - writeBackUs) commits.shift();
+    addUnsynced(this.commits, origin, write);
+  }
+
+  addFileChange(origin: string, change: FileChange): void {
+    addUnsynced(this.fileChanges, origin, change);
+  }
+
+  syncFile(origin: string, file: object): void {
+    const others = this.fileChanges.get(origin)?.filter((change) => change.file !== undefined && change.file !== file);
+    this.fileChanges.set(origin, others ?? []);
   }
 
   syncCommits(origin: string): void {
@@ -103,20 +125,23 @@ export class ProfileDisk {
 
   /** Undoes the writes that are lost. No page may be running. */
   crash({ cause, lostUs }: BrowserCrash, nowUs: number): Loss {
+    const latest = (byOrigin: ReadonlyMap<string, readonly PendingWrite[]>): PendingWrite[] =>
+      lostUs === 0 ? [] : [...byOrigin.values()].flat().filter(({ atUs }) => atUs > nowUs - lostUs);
     const loss: Loss = {
       localStorage: [...this.items.values()].flatMap((batch) => batch.pendingAt(nowUs)),
       cookies: this.cookies.pendingAt(nowUs),
-      transactions: lostUs === 0 ? [] : [...this.commits.values()].flat().filter(({ atUs }) => atUs > nowUs - lostUs),
+      transactions: latest(this.commits),
+      files: latest(this.fileChanges),
     };
     for (const write of Object.values(loss).flat().reverse()) write.undo();
     this.flush();
-    if (cause === "power-cut") this.commits.clear();
+    if (cause === "power-cut") for (const unsynced of [this.commits, this.fileChanges]) unsynced.clear();
     return loss;
   }
 }
 
 /** For example: `the last 2 writes to localStorage ("a", "b") and the last change of a cookie (id)`. */
-export function describeLoss({ localStorage, cookies, transactions }: Loss): string {
+export function describeLoss({ localStorage, cookies, transactions, files }: Loss): string {
   const part = (writes: readonly PendingWrite[], singular: string, plural: string): string[] => {
     if (writes.length === 0) return [];
     const subjects = [...new Set(writes.map((write) => write.subject()))];
@@ -127,6 +152,7 @@ export function describeLoss({ localStorage, cookies, transactions }: Loss): str
   return listWords([
     ...part(localStorage, "write to localStorage", "writes to localStorage"),
     ...part(transactions, "commit to IndexedDB", "commits to IndexedDB"),
+    ...part(files, "unflushed change in OPFS", "unflushed changes in OPFS"),
     ...part(cookies, "change of a cookie", "changes of cookies"),
   ]);
 }

@@ -35,6 +35,9 @@ export const pageGlobals: readonly string[] = [
   ...["Storage", "localStorage", "sessionStorage", "Lock", "LockManager"],
   ...["BroadcastChannel", "MessageChannel", "MessagePort", "postMessage"],
   ...["fetch", "Request", "WebSocket", "EventSource"],
+  ...["XMLHttpRequest", "XMLHttpRequestEventTarget", "XMLHttpRequestUpload", "FileReader", "ProgressEvent"],
+  ...["FileSystemHandle", "FileSystemFileHandle", "FileSystemDirectoryHandle", "FileSystemWritableFileStream"],
+  "FileSystemSyncAccessHandle",
   ...["BeforeUnloadEvent", "CloseEvent", "ErrorEvent", "FocusEvent", "MessageEvent", "PageTransitionEvent"],
   ...["PromiseRejectionEvent", "StorageEvent"],
   // Dexie and Zone.js replace it.

@@ -30,6 +30,23 @@ function sentenceFor(api: string, line?: string): string {
   return `the page needs ${api}${line === undefined ? "" : ` (${line})`}, which the simulated browser does not have; ${advice}`;
 }
 
+/** The APIs that store or send data, and that all current browsers have. Without one, a page runs a fallback that none of its users runs. */
+const dataApis: ReadonlySet<string> = new Set([
+  ...["Worker", "SharedWorker", "navigator.serviceWorker", "caches", "cookieStore"],
+  ...["RTCPeerConnection", "RTCDataChannel", "WebTransport"],
+]);
+
+const fullName = (owner: string, name: string): string => (owner === "window" ? name : `${owner}.${name}`);
+
+/** The page may have chosen a fallback, or may call a copy later and swallow the error. */
+function observeTest(api: string): void {
+  const details = { item: api, isListed: true } as const;
+  recordObservation("absent-feature", `a page looked for ${api}, which the simulated browser does not have`, details);
+  if (!dataApis.has(api)) return;
+  const text = `the page looked for ${api}, which every browser has and the simulated one lacks, so it may have run a fallback that no browser runs`;
+  recordObservation("absent-data-api", text, { place: api });
+}
+
 const described = new Map<string, AbsentApi>();
 const ofProcess = new WeakMap<AppProcess, MissingApis>();
 
@@ -96,21 +113,28 @@ export class MissingApis {
   /** The page has read a member that `owner` lacks. */
   noteRead(owner: string, name: PropertyKey): void {
     if (typeof name !== "string" || !isStandard(owner, name)) return;
-    const api = owner === "window" ? name : `${owner}.${name}`;
+    const api = fullName(owner, name);
     this.reads.delete(api);
     this.reads.set(api, { name, place: new Error(api) });
     if (!described.has(api)) described.set(api, { name, sentence: sentenceFor(api), continues: true });
-    if (this.app.dead || noteAbsentRead(this.app, described.get(api)!) === "use") return;
-    // The page may have chosen a fallback, or may call a copy later and swallow the error.
-    recordObservation("absent-feature", `what a page does with ${api}, which the simulated browser does not have`, { item: api });
+    if (!this.app.dead && noteAbsentRead(this.app, described.get(api)!) !== "use") observeTest(api);
   }
 
-  /** Returns `target` behind a proxy that notes such reads. */
+  /** The page has asked with `in` for a member that `owner` lacks. */
+  noteTest(owner: string, name: PropertyKey): void {
+    if (typeof name === "string" && isStandard(owner, name) && !this.app.dead) observeTest(fullName(owner, name));
+  }
+
+  /** Returns `target` behind a proxy that notes such reads and tests. */
   watch<T extends object>(owner: string, target: T): T {
     return new Proxy(target, {
       get: (_, name, receiver) => {
         if (!(name in target)) this.noteRead(owner, name);
         return Reflect.get(target, name, receiver);
+      },
+      has: (_, name) => {
+        if (!(name in target)) this.noteTest(owner, name);
+        return name in target;
       },
     });
   }

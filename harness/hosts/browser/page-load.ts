@@ -24,7 +24,7 @@ import type { StorageNote, TabEnding } from "./tab.ts";
 const freeTasks = 5_000;
 
 /** The tasks of one source keep their order. */
-export type TaskSource = "page" | "broadcast" | "storage" | "lock" | "blob" | "message" | "network";
+export type TaskSource = "page" | "broadcast" | "storage" | "lock" | "blob" | "file" | "message" | "network";
 
 interface Posted {
   readonly work: () => void;

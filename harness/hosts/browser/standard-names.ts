@@ -32,8 +32,8 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     DeviceMotionEventAcceleration DeviceMotionEventRotationRate DeviceOrientationEvent DevicePosture DigitalCredential
     DisposableStack Document DocumentFragment DocumentPictureInPicture DocumentPictureInPictureEvent DocumentTimeline DocumentType
     DragEvent DynamicsCompressorNode EditContext Element ElementInternals EncodedAudioChunk EncodedVideoChunk EventCounts External
-    EyeDropper FeaturePolicy FederatedCredential Fence FencedFrameConfig FetchLaterResult FileList FileReader
-    FileSystemDirectoryHandle FileSystemFileHandle FileSystemHandle FileSystemObserver FileSystemWritableFileStream Float16Array
+    EyeDropper FeaturePolicy FederatedCredential Fence FencedFrameConfig FetchLaterResult FileList
+    FileSystemObserver Float16Array
     FontData FontFace FontFaceSet FontFaceSetLoadEvent FormDataEvent FragmentDirective GPU GPUAdapter GPUAdapterInfo GPUBindGroup
     GPUBindGroupLayout GPUBuffer GPUBufferUsage GPUCanvasContext GPUColorWrite GPUCommandBuffer GPUCommandEncoder GPUCompilationInfo
     GPUCompilationMessage GPUComputePassEncoder GPUComputePipeline GPUDevice GPUDeviceLostInfo GPUError GPUExternalTexture
@@ -78,7 +78,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     PerformanceTimingConfidence PeriodicSyncManager PeriodicWave PermissionStatus Permissions PermissionsPolicy
     PictureInPictureEvent PictureInPictureWindow Plugin PluginArray PointerEvent PopStateEvent Presentation PresentationAvailability
     PresentationConnection PresentationConnectionAvailableEvent PresentationConnectionCloseEvent PresentationConnectionList
-    PresentationReceiver PresentationRequest PressureObserver PressureRecord ProcessingInstruction Profiler ProgressEvent
+    PresentationReceiver PresentationRequest PressureObserver PressureRecord ProcessingInstruction Profiler
     ProtectedAudience PublicKeyCredential PushManager PushSubscription PushSubscriptionOptions QuotaExceededError RTCCertificate
     RTCDTMFSender RTCDTMFToneChangeEvent RTCDataChannel RTCDataChannelEvent RTCDtlsTransport RTCEncodedAudioFrame
     RTCEncodedVideoFrame RTCError RTCErrorEvent RTCIceCandidate RTCIceTransport RTCPeerConnection RTCPeerConnectionIceErrorEvent
@@ -120,7 +120,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     WebGLShader WebGLShaderPrecisionFormat WebGLSync WebGLTexture WebGLTransformFeedback WebGLUniformLocation WebGLVertexArrayObject
     WebKitCSSMatrix WebKitMutationObserver WebSocketError WebSocketStream WebTransport WebTransportBidirectionalStream
     WebTransportDatagramDuplexStream WebTransportError WheelEvent WindowControlsOverlay WindowControlsOverlayGeometryChangeEvent
-    Worker Worklet XMLDocument XMLHttpRequest XMLHttpRequestEventTarget XMLHttpRequestUpload XMLSerializer XPathEvaluator
+    Worker Worklet XMLDocument XMLSerializer XPathEvaluator
     XPathExpression XPathResult XRAnchor XRAnchorSet XRBoundedReferenceSpace XRCPUDepthInformation XRCamera XRCompositionLayer
     XRCubeLayer XRCylinderLayer XRDOMOverlayState XRDepthInformation XREquirectLayer XRFrame XRHand XRHitTestResult XRHitTestSource
     XRInputSource XRInputSourceArray XRInputSourceEvent XRInputSourcesChangeEvent XRJointPose XRJointSpace XRLayer XRLayerEvent
@@ -146,7 +146,6 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     registerProtocolHandler requestMIDIAccess requestMediaKeySystemAccess runAdAuction scheduling serial serviceWorker setAppBadge
     storageBuckets unregisterProtocolHandler updateAdInterestGroups usb userActivation userAgentData vendorSub vibrate
     virtualKeyboard wakeLock webkitGetUserMedia webkitPersistentStorage webkitTemporaryStorage windowControlsOverlay xr`),
-  "navigator.storage": words("getDirectory"),
   document: words(`
     ATTRIBUTE_NODE CDATA_SECTION_NODE COMMENT_NODE DOCUMENT_FRAGMENT_NODE DOCUMENT_NODE DOCUMENT_POSITION_CONTAINED_BY
     DOCUMENT_POSITION_CONTAINS DOCUMENT_POSITION_DISCONNECTED DOCUMENT_POSITION_FOLLOWING DOCUMENT_POSITION_IMPLEMENTATION_SPECIFIC
@@ -172,7 +171,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
   location: words("ancestorOrigins assign replace"),
 };
 
-/** `owner`: "window", or the path of an object such as "navigator.storage". A newer Node.js may give a page some of these APIs. */
+/** `owner`: "window", or the path of an object such as "navigator". A newer Node.js may give a page some of these APIs. */
 export function isStandard(owner: string, name: string): boolean {
   return lacking[owner]?.has(name) === true;
 }

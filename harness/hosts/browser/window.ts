@@ -8,6 +8,7 @@ import type { Runtime } from "../nodejs/modules/loader.ts";
 import { delayBlobReads } from "./apis/blobs.ts";
 import { createBroadcastChannel } from "./apis/broadcast.ts";
 import { createEventTarget, dispatch, eventClasses, hasListener, PageTarget, setParent } from "./apis/events.ts";
+import { createFileReader } from "./apis/file-reader.ts";
 import { lockClasses } from "./apis/locks.ts";
 import { createMessaging } from "./apis/ports.ts";
 import { createDocument, createLocation, createNavigator, type PageDocument } from "./apis/surroundings.ts";
@@ -20,6 +21,8 @@ import { MissingApis } from "./missing-apis.ts";
 import { createEventSource } from "./network/event-source.ts";
 import { createFetch } from "./network/fetch.ts";
 import { createWebSocket } from "./network/websocket.ts";
+import { createXhr } from "./network/xhr.ts";
+import { createOpfs } from "./opfs/handles.ts";
 import { handleErrors } from "./page-errors.ts";
 import type { PageLoad } from "./page-load.ts";
 import { isStandard } from "./standard-names.ts";
@@ -83,7 +86,11 @@ function asGlobalObject(target: Window, node: Runtime, missing: MissingApis, bin
       if (value === undefined) missing.noteRead("window", name);
       return value;
     },
-    has: (_, name) => name in target || Reflect.get(holderOf(name), name) !== undefined,
+    has(_, name) {
+      const isThere = name in target || Reflect.get(holderOf(name), name) !== undefined;
+      if (!isThere) missing.noteTest("window", name);
+      return isThere;
+    },
     defineProperty(_, name, descriptor) {
       if (!Reflect.defineProperty(target, name, descriptor)) return false;
       if (typeof name !== "string" || !("value" in descriptor)) return true;
@@ -133,6 +140,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
   const window = asGlobalObject(target, node, missing, bindings);
   const { fetch, Request, sendBeacon } = createFetch(load, node.builtin, window);
   const { WebSocket, closeAll } = createWebSocket(load, node.builtin);
+  const opfs = createOpfs(load, false);
   const location = createLocation(load, missing, reload);
   const document = createDocument(load, missing, window, location);
   const { addEventListener, removeEventListener, dispatchEvent } = PageTarget.prototype;
@@ -140,8 +148,9 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
     ...Object.fromEntries(sharedWithNode.map((name) => [name, ofNode[name]])),
     ...{ globalThis: window, window, self: window, top: window, parent: window, opener: null, name: "", closed: false, Window },
     ...{ origin: load.url.origin, isSecureContext: true, crossOriginIsolated: false, devicePixelRatio: 1, Promise },
-    ...{ document, navigator: createNavigator(load, missing, sendBeacon) },
+    ...{ document, navigator: createNavigator(load, missing, sendBeacon, opfs) },
     ...{ fetch, Request, WebSocket, EventSource: createEventSource(load, fetch) },
+    ...{ ...createXhr(load, fetch), ...createFileReader(load), ...opfs.globals },
     ...eventClasses,
     EventTarget: createEventTarget(),
     ...lockClasses,

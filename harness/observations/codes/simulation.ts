@@ -28,6 +28,13 @@ export const simulationCodes = {
     means: "A protocol's module has set a timer while it was imported. That timer belongs to no node, and never fires.",
     place: "the source line",
   },
+  "absent-data-api": {
+    class: "lacking",
+    means:
+      "In a run with a violation, a page has looked for an API that stores or sends data, and that only the simulated browser lacks.",
+    place: "the API",
+    needsViolation: true,
+  },
   "absent-feature": {
     class: "gap",
     means: "A program or one of its dependencies has looked for something that the simulation lacks, and has done without it.",

@@ -380,6 +380,7 @@ const campaign = z.looseObject({
         seed: count.optional().describe("The lowest seed of these runs"),
         example: z.string().optional().describe("An occurrence at that seed"),
         isFirst: z.literal(true).optional().describe("The console shows it above the table, as it does a hidden crash"),
+        isListed: z.literal(true).optional().describe("Every result lists it, after `not found`"),
         item: z.string().optional().describe("A part of the text. Notes have one line for all remarks that differ only in it"),
       }),
     )

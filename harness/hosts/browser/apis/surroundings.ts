@@ -5,6 +5,7 @@ import { defineHandlers } from "../../nodejs/events.ts";
 import type { MissingApis } from "../missing-apis.ts";
 import type { PageRequests } from "../network/fetch.ts";
 import { userAgent } from "../network/policy.ts";
+import type { Opfs } from "../opfs/handles.ts";
 import type { PageLoad } from "../page-load.ts";
 import { PageTarget } from "./events.ts";
 import { createLocks } from "./locks.ts";
@@ -60,13 +61,23 @@ export function createLocation({ url, app }: PageLoad, missing: MissingApis, rel
   return missing.watch("location", location as typeof location & { href: string });
 }
 
-export function createNavigator(load: PageLoad, missing: MissingApis, sendBeacon: PageRequests["sendBeacon"]): object {
+export function createNavigator(
+  load: PageLoad,
+  missing: MissingApis,
+  sendBeacon: PageRequests["sendBeacon"],
+  { getDirectory }: Opfs,
+): object {
   const later =
     <T>(value: T) =>
     (): Promise<T> =>
       new Promise((resolve) => load.post("page", () => resolve(value), load.hopMs()));
   // Chromium grants persistence only to a site that is installed, bookmarked or much used.
-  const storage = { estimate: later({ quota: quotaBytes, usage: 0 }), persist: later(false), persisted: later(false) };
+  const storage = {
+    estimate: later({ quota: quotaBytes, usage: 0 }),
+    persist: later(false),
+    persisted: later(false),
+    getDirectory,
+  };
   return missing.watch("navigator", {
     userAgent,
     appName: "Netscape",
@@ -84,7 +95,7 @@ export function createNavigator(load: PageLoad, missing: MissingApis, sendBeacon
       return load.isOnline;
     },
     locks: createLocks(load),
-    storage: missing.watch("navigator.storage", storage),
+    storage,
     sendBeacon,
   });
 }

@@ -74,12 +74,12 @@ it("names the written lines in a trace", async () => {
 });
 
 it("takes the use of a missing API for a test while a package loads, but not in the page's own module", async () => {
-  const code = "try { new XMLHttpRequest(); } catch {}";
+  const code = "try { new AudioContext(); } catch {}";
   const files = { "node_modules/old/index.cjs": `${code} exports.a = 1;`, "node_modules/new/index.js": `${code} export {};` };
   const loaded = await runPage({ page: 'import "old/index.cjs"; import "new"; console.log("loaded");', files, forMs: 100 });
   expect([loaded.run.verdict, ...loaded.lines("tab")]).toEqual(["valid", "loaded"]);
   const { run } = await runPage({ page: 'import "./own.cjs";', files: { "own.cjs": code }, forMs: 100 });
-  expect(run.unknown).toContain("needs XMLHttpRequest");
+  expect(run.unknown).toContain("needs AudioContext");
 });
 
 it("loads substitutes for packages and files, which may lack exports and import the original", async () => {

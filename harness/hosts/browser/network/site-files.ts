@@ -29,6 +29,9 @@ const contentTypes: Readonly<Record<string, string>> = {
   ".jpg": "image/jpeg",
 };
 
+/** Undefined for a name with an unusual extension. */
+export const contentTypeOf = (name: string): string | undefined => contentTypes[extname(name)];
+
 interface Site {
   readonly code: Code;
   /** By the path of each URL that was made from `import.meta.url`: the line that made it. */
@@ -77,7 +80,7 @@ export function fetchSiteFile(scope: NetworkScope, { url, method, signal }: Call
   const body = new Body(feed);
   if (bytes !== undefined && method === "GET") feed.add(bytes);
   feed.end(true);
-  const type = contentTypes[extname(url.pathname)] ?? "application/octet-stream";
+  const type = contentTypeOf(url.pathname) ?? "application/octet-stream";
   const head =
     bytes === undefined
       ? { status: 404, statusText: "Not Found", headers: {} }

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { endingProbes } from "./endings.ts";
+import { fileProbes } from "./files.ts";
 import { indexedDbProbes } from "./indexeddb.ts";
 import { networkProbes } from "./network.ts";
 import { pageProbes } from "./page.ts";
@@ -14,6 +15,7 @@ export const groups: Readonly<Record<string, readonly Probe[]>> = {
   IndexedDB: indexedDbProbes,
   "storage, channels and locks": sharingProbes,
   "the network": networkProbes,
+  "files and their readers": fileProbes,
   "the page": pageProbes,
   "a tab's end": endingProbes,
   "several APIs together": syncProbes,

@@ -1,0 +1,111 @@
+/** Probes of XMLHttpRequest, FileReader and OPFS. */
+
+import type { Probe } from "./probe.ts";
+
+const alone = (name: string, code: string): Probe => ({ name, steps: [["a", code]] });
+
+/** `send` resolves to the events of a request, each with its state and status. */
+const xhr = `const send = (method, url, body, prepare) => new Promise((resolve) => {
+    const x = (my.x = new XMLHttpRequest()), events = [];
+    for (const type of ["readystatechange", "loadstart", "progress", "load", "error", "abort", "timeout", "loadend"])
+      x.addEventListener(type, () => events.push([type, x.readyState, x.status].join(" ")));
+    x.onloadend = () => resolve(events);
+    x.open(method, url);
+    prepare?.(x, events);
+    x.send(body);
+  });`;
+
+/** `read` resolves to the events and the result of a FileReader. */
+const reader = `const read = (method, blob, ...more) => new Promise((resolve) => {
+    const r = (my.r = new FileReader()), events = [];
+    for (const type of ["loadstart", "progress", "load", "abort", "loadend"]) r.addEventListener(type, (e) => events.push(type + " " + r.readyState));
+    r.onloadend = () => resolve([events, r.result instanceof ArrayBuffer ? [...new Uint8Array(r.result)] : r.result]);
+    r[method](blob, ...more);
+  });`;
+
+const opfs = `const dir = await (await navigator.storage.getDirectory()).getDirectoryHandle(key, { create: true });
+  const file = await dir.getFileHandle("f", { create: true });
+  const text = async (handle = file) => (await handle.getFile()).text();
+  const put = async (data, options) => { const s = await file.createWritable(options); await s.write(data); await s.close(); };`;
+
+const requestProbes: readonly Probe[] = [
+  alone(
+    "the events of an XMLHttpRequest with a body",
+    `${xhr} const events = await send("post", "/redirect", "sent", (x, events) => {
+       x.setRequestHeader("x-note", "1"); x.setRequestHeader("X-Note", "2"); x.responseType = "json";
+       for (const type of ["loadstart", "load", "loadend"]) x.upload.addEventListener(type, (e) => events.push("upload " + type + " " + e.total));
+     });
+     return [events, my.x.response, new URL(my.x.responseURL).pathname, await attempt(() => my.x.responseText), await attempt(() => my.x.send())];`,
+  ),
+  alone(
+    "an XMLHttpRequest that fails, times out or gets an error status",
+    `${xhr} await wait(100);
+     return [await send("GET", "/break"), await send("GET", "/hang", null, (x) => (x.timeout = 50)), await send("GET", "/missing"), await send("GET", "/break?late"), my.x.responseText];`,
+  ),
+  alone(
+    "an XMLHttpRequest that is aborted while it streams",
+    `${xhr} const events = await send("GET", "/stream?key=" + key, null, (x) => (x.onprogress = () => { see([x.responseText, x.getResponseHeader("Content-Type")]); x.abort(); }));
+     return [events, await heard(1), my.x.readyState, my.x.responseText, await recorded(1)];`,
+  ),
+  alone(
+    "the results of a FileReader",
+    `${reader} const blob = new Blob(["\\u00e9"], { type: "text/plain" });
+     return [await read("readAsText", blob), await read("readAsText", blob, "latin1"), await read("readAsDataURL", new Blob(["a"])),
+       await read("readAsArrayBuffer", blob), await read("readAsBinaryString", blob), await read("readAsText", new Blob([]))];`,
+  ),
+  alone(
+    "a FileReader that is busy, and then aborted",
+    `${reader} const done = read("readAsText", new Blob(["a"]));
+     const second = attempt(() => my.r.readAsText(new Blob([])));
+     my.r.abort();
+     await wait(50);
+     return [await second, await done, my.r.error?.name];`,
+  ),
+];
+
+const streamProbes: readonly Probe[] = [
+  alone(
+    "the directories of OPFS",
+    `${opfs} const sub = await dir.getDirectoryHandle("d", { create: true }), inner = await sub.getFileHandle("g", { create: true });
+     const names = [];
+     for await (const [name, handle] of dir) names.push(name + " " + handle.kind);
+     for (const work of [() => dir.getFileHandle("none"), () => dir.getFileHandle("d"), () => dir.getDirectoryHandle("f"), () => dir.getFileHandle("a/b"),
+       () => dir.resolve(inner), () => sub.resolve(file), () => dir.removeEntry("d"), () => dir.removeEntry("d", { recursive: true }), () => inner.getFile(),
+       () => dir.removeEntry("d"), async () => file.isSameEntry(await dir.getFileHandle("f"))]) see(await attempt(work));
+     return [names.sort(), seen, "createSyncAccessHandle" in file, typeof FileSystemSyncAccessHandle, file instanceof FileSystemHandle];`,
+  ),
+  alone(
+    "a writable stream of OPFS takes effect when it is closed",
+    `${opfs} await put("abcdef");
+     const [old, s] = [await file.getFile(), await file.createWritable({ keepExistingData: true })];
+     await s.seek(1); await s.write(new Blob(["X"])); await s.truncate(4); await s.write({ type: "write", position: 5, data: new Uint8Array([89]) });
+     see([await text(), await attempt(() => dir.removeEntry("f")), await attempt(() => file.move("g"))]);
+     await wait(30); await s.close();
+     see([await text(), await attempt(() => old.text()), await attempt(() => s.write("late"))]);
+     const aborted = await file.createWritable();
+     await aborted.write("never"); await aborted.abort(); await wait(50);
+     return [seen, await text()];`,
+  ),
+  alone(
+    "a file of OPFS is moved over another",
+    `${opfs} await put("new"); const other = await dir.getFileHandle("g", { create: true });
+     await file.move("g");
+     return [file.name, await text(other), await attempt(() => dir.getFileHandle("f"))];`,
+  ),
+  ...["reload", "close", "kill"].map(
+    (ending): Probe => ({
+      name: `an open stream of OPFS at a ${ending}`,
+      steps: [
+        ["a", `${opfs} await put("old"); my.s = await file.createWritable(); await my.s.write("new");`],
+        ["b", `${opfs} return attempt(() => file.createWritable({ mode: "exclusive" }));`],
+        ["a", ending],
+        [
+          "b",
+          `${opfs} const left = await text(); await until(async () => (await attempt(() => file.remove())) === "ok"); return [left, await attempt(text)];`,
+        ],
+      ],
+    }),
+  ),
+];
+
+export const fileProbes: readonly Probe[] = [...requestProbes, ...streamProbes];
