@@ -4,10 +4,13 @@ import type { NodeId } from "../../protocol.ts";
 import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { BrowserStrike, Browsers } from "../../sim/model/pages.ts";
+import type { ProcessHost } from "../machine/process.ts";
 import { type BrowserCrash, writeBackUs } from "./disk.ts";
 import { watchMissingGlobals } from "./missing-apis.ts";
 import { type Neighbour, Profile, type TabSlot } from "./profile.ts";
 import type { TabEnding } from "./tab.ts";
+import { WorkerProcess } from "./workers/process.ts";
+import type { WorkerThread } from "./workers/thread.ts";
 
 /** How long a person takes to turn away from a tab, in µs. A page may need an animation frame to save an edit. */
 const turnAwayUs = 100_000;
@@ -28,7 +31,8 @@ export class BrowserRun implements Browsers {
     this.cluster = cluster;
     this.seed = seed;
     for (const [name, nodes] of Object.entries(profiles)) {
-      const profile = new Profile(name, nodes, finish(mix(hashText(name), seed)), () => cluster.nowUs);
+      const wake = (node: NodeId): void => cluster.wake(node, wakeTimer);
+      const profile = new Profile(name, nodes, finish(mix(hashText(name), seed)), () => cluster.nowUs, wake);
       for (const slot of profile.slots) this.tabs.set(slot.id, { profile, slot });
     }
     cluster.browsers = this;
@@ -48,8 +52,9 @@ export class BrowserRun implements Browsers {
     return slot === undefined || (slot.load?.isLeaving === false && slot.hiddenBy.size === 0);
   }
 
-  wake(node: NodeId): void {
-    this.cluster.wake(node, wakeTimer);
+  /** A worker can start workers, so its code cannot import its own process. */
+  launchWorker(machine: ProcessHost, thread: WorkerThread): WorkerProcess {
+    return new WorkerProcess(machine, thread);
   }
 
   /** How far the profile's wall clock is from that of this tab's machine, in ms. A fault of one tab's clock moves that of them all. */
@@ -80,10 +85,11 @@ export class BrowserRun implements Browsers {
   }
 
   setOffline(id: string, node: NodeId, isOffline: boolean): void {
-    const { slot } = this.placeOf(node);
+    const { slot, profile } = this.placeOf(node);
     if (isOffline) slot.offlineBy.add(id);
     else slot.offlineBy.delete(id);
     slot.load?.refresh();
+    for (const worker of profile.workers) if (worker.slot === slot) worker.refresh();
   }
 
   close(node: NodeId): void {
@@ -101,6 +107,7 @@ export class BrowserRun implements Browsers {
   pageEnded({ id, strike }: Neighbour, how: TabEnding, isPowerCut: boolean): void {
     const { profile } = this.placeOf(id);
     if (how === "reload" || profile.slots.some(({ load }) => load !== undefined)) return;
+    if (isPowerCut || (how === "kill" && strike !== undefined)) for (const worker of [...profile.workers]) worker.end("kill");
     if (isPowerCut) this.crash(id, { cause: "power-cut", lostUs: this.lostAgeUs(profile, strike) });
     else if (how === "kill" && strike !== undefined) this.crash(id, { cause: "kill", lostUs: 0 });
     else profile.disk.flush();

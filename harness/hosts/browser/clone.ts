@@ -1,6 +1,7 @@
 /** The structured clone of a value, which is the same on every version of Node.js. */
 
 import { types } from "node:util";
+import { refuse } from "../nodejs/builtins/refused.ts";
 
 /** Node.js 20 turns a File into a Blob. */
 const losesFiles = !(structuredClone(new File([], "")) instanceof File);
@@ -13,6 +14,39 @@ export function clone(value: unknown): unknown {
   const copy: unknown = structuredClone(value);
   refusePlatformObjects(value, new Set());
   return losesFiles ? restoreFiles(value, copy, new Map()) : copy;
+}
+
+/**
+ * Like `clone`, and detaches the buffers in `transfer`. `ports`: for each port that is transferred, the one that stands for it in the copy.
+ * Node.js cannot copy such a port, so the copy is made of a value in which an empty object stands for it.
+ */
+export function cloneWithTransfer(value: unknown, transfer: readonly object[], ports: ReadonlyMap<object, object>): unknown {
+  if (transfer.some((one) => one instanceof ReadableStream || one instanceof WritableStream || one instanceof TransformStream))
+    refuse("the page transfers a stream, which the simulated browser cannot do; send its chunks as messages");
+  if (transfer.length === 0 && ports.size === 0) return clone(value);
+  const standIns = new Map([...ports.keys()].map((port) => [port, {}]));
+  const given = ports.size === 0 ? value : substitute(value, new Map<unknown, unknown>(standIns));
+  refusePlatformObjects(given, new Set());
+  const [copy, ...copiedStandIns] = structuredClone([given, ...standIns.values()], { transfer: transfer as ArrayBuffer[] });
+  const restored = losesFiles ? restoreFiles(given, copy, new Map()) : copy;
+  const successors = [...ports.values()].map((port, index) => [copiedStandIns[index], port] as const);
+  return ports.size === 0 ? restored : substitute(restored, new Map<unknown, unknown>(successors));
+}
+
+/** Copies the containers in a value. `known`: what stands for an object in the result. */
+function substitute(value: unknown, known: Map<unknown, unknown>): unknown {
+  if (known.has(value)) return known.get(value);
+  const tag = /^\[object (Object|Array|Map|Set)]$/.exec(Object.prototype.toString.call(value))?.[1];
+  if (tag === undefined) return value;
+  const copy = tag === "Map" ? new Map() : tag === "Set" ? new Set() : tag === "Array" ? new Array((value as []).length) : {};
+  known.set(value, copy);
+  const copyOf = (part: unknown): unknown => substitute(part, known);
+  if (copy instanceof Map) for (const [key, part] of value as typeof copy) copy.set(copyOf(key), copyOf(part));
+  else if (copy instanceof Set) for (const part of value as typeof copy) copy.add(copyOf(part));
+  else
+    for (const [key, part] of Object.entries(value as object))
+      Object.defineProperty(copy, key, { value: copyOf(part), enumerable: true, writable: true, configurable: true });
+  return copy;
 }
 
 /** Node.js writes these classes in JavaScript, and some versions copy their instances as empty objects. It calls no getter. */

@@ -23,23 +23,40 @@ export const hiddenGlobals = ["process", "Buffer", "setImmediate", "clearImmedia
 /** The same for standard APIs. They are no variables of a module, so that their use can be seen. */
 export const hiddenClasses = ["PerformanceObserver", "URLPattern"];
 
-export const pageGlobals: readonly string[] = [
+/** Those of pages and of workers. */
+const scopeGlobals: readonly string[] = [
   ...sharedWithNode,
   ...hiddenGlobals,
   ...indexedDbGlobals,
-  ...["globalThis", "global", "window", "self", "top", "parent", "opener", "Window"],
-  ...["document", "location", "navigator", "origin", "isSecureContext", "crossOriginIsolated", "devicePixelRatio"],
+  ...["globalThis", "global", "self", "location", "navigator", "origin", "isSecureContext", "crossOriginIsolated"],
   ...["EventTarget", "addEventListener", "removeEventListener", "dispatchEvent", "reportError"],
-  ...["setTimeout", "setInterval", "clearTimeout", "clearInterval"],
-  ...["requestAnimationFrame", "cancelAnimationFrame", "requestIdleCallback", "cancelIdleCallback"],
-  ...["Storage", "localStorage", "sessionStorage", "Lock", "LockManager"],
+  ...["setTimeout", "setInterval", "clearTimeout", "clearInterval", "requestAnimationFrame", "cancelAnimationFrame"],
+  ...["Lock", "LockManager", "Atomics", "Worker"],
   ...["BroadcastChannel", "MessageChannel", "MessagePort", "postMessage"],
   ...["fetch", "Request", "WebSocket", "EventSource"],
   ...["XMLHttpRequest", "XMLHttpRequestEventTarget", "XMLHttpRequestUpload", "FileReader", "ProgressEvent"],
   ...["FileSystemHandle", "FileSystemFileHandle", "FileSystemDirectoryHandle", "FileSystemWritableFileStream"],
   "FileSystemSyncAccessHandle",
-  ...["BeforeUnloadEvent", "CloseEvent", "ErrorEvent", "FocusEvent", "MessageEvent", "PageTransitionEvent"],
-  ...["PromiseRejectionEvent", "StorageEvent"],
+  ...["CloseEvent", "ErrorEvent", "MessageEvent", "PromiseRejectionEvent"],
   // Dexie and Zone.js replace it.
   "Promise",
+];
+
+export const pageGlobals: readonly string[] = [
+  ...scopeGlobals,
+  ...["window", "top", "parent", "opener", "Window", "document", "devicePixelRatio", "SharedWorker"],
+  ...["requestIdleCallback", "cancelIdleCallback", "Storage", "localStorage", "sessionStorage"],
+  ...["BeforeUnloadEvent", "FocusEvent", "PageTransitionEvent", "StorageEvent"],
+];
+
+export const workerGlobals: readonly string[] = [
+  ...scopeGlobals,
+  ...["WorkerGlobalScope", "DedicatedWorkerGlobalScope", "SharedWorkerGlobalScope", "ServiceWorkerGlobalScope"],
+  ...["importScripts", "close"],
+];
+
+/** What the script of a worker may assign without `self`. */
+export const workerHandlers: readonly string[] = [
+  ...["onmessage", "onmessageerror", "onconnect", "onerror", "onunhandledrejection", "ononline", "onoffline"],
+  ...["oninstall", "onactivate", "onfetch", "onsync"],
 ];

@@ -7,7 +7,7 @@ import { maskedCrash } from "../machine/printed.ts";
 import { evidenceOf, failureBehind, isOwnAbort, isPlatformError } from "../nodejs/fault-errors.ts";
 import { blameLack } from "../nodejs/lacking.ts";
 import { lineOfError } from "../nodejs/places.ts";
-import { dispatchInScript, eventClasses } from "./apis/events.ts";
+import { dispatch, dispatchInScript, eventClasses } from "./apis/events.ts";
 import type { MissingApis } from "./missing-apis.ts";
 import type { PageLoad } from "./page-load.ts";
 
@@ -32,40 +32,59 @@ function describe(error: unknown): string {
 }
 
 /** After a fault, the page's own `throw` may report a failure that it has noticed, such as the status 503. */
-function judge({ app, machine }: PageLoad, error: unknown, message: string, sourceLine: string | undefined): void {
+function judge({ app, machine, worker }: PageLoad, error: unknown, message: string, sourceLine: string | undefined): void {
   const { ctx, mask } = machine;
   // An abort without a signal is that of a transaction or of a stolen lock, which depend on nothing outside the browser.
   const isLocalAbort = error instanceof DOMException && error.name === "AbortError";
   const isOwn = isOwnAbort(error) ?? (isLocalAbort && app.failures?.isDuringFault() === false);
   const failure = isOwn ? undefined : failureBehind(error);
   const crash = { message, sourceLine, isAccidental: failure === undefined && isPlatformError(error, platformClasses) };
-  const event = `a page of ${ctx.role} has an uncaught error:`;
+  const event = `a ${worker === undefined ? "page" : "worker"} of ${ctx.role} has an uncaught error:`;
   const evidence = failure && evidenceOf(failure, machine, true);
   observeSurvivedError(ctx, { event, crash: mask ? maskedCrash(crash, mask) : crash, ...evidence }, { isCalm: ctx.isCalm });
 }
 
-/** Takes over the uncaught errors of the page's process. */
-export function handleErrors(load: PageLoad, window: EventTarget, missing: MissingApis): void {
+/** The fields of the event for an uncaught error, without the error, which does not leave a worker. */
+function fieldsOf(message: string, line: string | undefined): Readonly<Record<string, unknown>> {
+  const [, filename = "", lineno = 0] = /^(.*):(\d+)$/.exec(line ?? "") ?? [];
+  return { message: `Uncaught ${message}`, filename, lineno: Number(lineno), error: null, cancelable: true };
+}
+
+/** Takes over the uncaught errors of a process. `forward`: passes those that a dedicated worker has not handled to its parent. */
+export function handleErrors(
+  load: PageLoad,
+  window: EventTarget,
+  missing: MissingApis,
+  forward: PageLoad["onWorkerError"] = (_, report) => report(),
+): void {
   const { app } = load;
   let isReporting = false;
+  load.onWorkerError = (init, report) => {
+    if (dispatch(load, window, new eventClasses.ErrorEvent("error", init))) forward(init, report);
+  };
   app.uncaught = (error, isRejection) => {
     if (error instanceof CannotHostError || missing.blameUncaught(error)) return true;
     blameLack(app, error);
     const message = describe(error);
+    const line = lineOfError(error);
+    const init = fieldsOf(message, line);
     // A listener for errors that throws is not called again for its own error.
     if (!isReporting) {
       isReporting = !isRejection;
       const event = isRejection
         ? new eventClasses.PromiseRejectionEvent("unhandledrejection", { reason: error, cancelable: true })
-        : new eventClasses.ErrorEvent("error", { error, message: `Uncaught ${message}`, cancelable: true });
+        : new eventClasses.ErrorEvent("error", { ...init, error });
       const isUnhandled = dispatchInScript(load, window, event);
       isReporting = false;
       if (!isUnhandled) return true;
     }
-    const line = lineOfError(error);
-    load.state("uncaught-error", () => ({ text: `has an uncaught error: ${message}`, line }), { message });
-    // It comes after the fact, so that it does not repeat the violation of an invariant that forbids the fact.
-    judge(load, meaningOf(error), message, line);
+    const report = (): void => {
+      load.state("uncaught-error", () => ({ text: `has an uncaught error: ${message}`, line }), { message });
+      // It comes after the fact, so that it does not repeat the violation of an invariant that forbids the fact.
+      judge(load, meaningOf(error), message, line);
+    };
+    if (isRejection) report();
+    else forward(init, report);
     return true;
   };
 }

@@ -5,7 +5,7 @@
  * machine, so that a pause delays the task and a kill drops it.
  *
  * A machine runs all due tasks in one handler, and a fault begins only among the effects of that handler, when the tasks have already run.
- * So after a task that has changed what the profile shares, the handler ends: see `mustYield`. A reload that is aimed at a commit then comes
+ * So after a task that has changed what the profile shares, the handler ends: see `mustYield` of `TabThreads`. A reload that is aimed at a commit then comes
  * before the next task. A kill among the handler's effects loses only packets and responses, as a real one may.
  */
 
@@ -14,11 +14,12 @@ import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { PageEvent, PageFact } from "../../sim/model/pages.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
+import type { Code } from "../nodejs/modules/code.ts";
 import { callerMark, callersNow, followLines, isInPackage, lineNow } from "../nodejs/places.ts";
 import type { BrowserRun } from "./browser-run.ts";
 import { contentsOf, describeFirstWrite, describeNote } from "./indexeddb/notes.ts";
 import type { Neighbour, Profile, TabSlot } from "./profile.ts";
-import type { StorageNote, TabEnding } from "./tab.ts";
+import type { StorageNote, TabEnding, WorkerIdentity } from "./tab.ts";
 
 /** This many tasks in a row take no time, and each further one takes 1 ms. Otherwise a page that polls by messages would stop the clock. */
 const freeTasks = 5_000;
@@ -39,6 +40,8 @@ export class PageLoad implements Neighbour {
   readonly profile: Profile;
   readonly slot: TabSlot;
   readonly url: URL;
+  /** Undefined for a page. */
+  readonly worker: WorkerIdentity | undefined;
   /** What the page has been told so far. */
   isHidden: boolean;
   isOnline: boolean;
@@ -46,14 +49,16 @@ export class PageLoad implements Neighbour {
   isLeaving = false;
   /** Whether its last events have been fired. Only IndexedDB may still get tasks. */
   isUnloaded = false;
-  /** Set when the machine's handler must end before the next task. */
-  mustYield = false;
+  /** The bundle of the page, with its workers. A worker has that of the page which has named its script. */
+  site: Code | undefined;
+  /** Gets an error that a worker of this scope has not handled, and calls `report` unless this scope handles it. */
+  onWorkerError: (init: Readonly<Record<string, unknown>>, report: () => void) => void = (_, report) => report();
   /** Called in a task after each change of `isHidden` or `isOnline`. */
   readonly onVisibility: (() => void)[] = [];
   readonly onNetwork: (() => void)[] = [];
   /** Called when the page runs no more code, to release what it holds in its profile. */
   readonly onEnd: ((how: TabEnding) => void)[] = [];
-  private readonly run: BrowserRun;
+  readonly run: BrowserRun;
   private readonly inbox: { readonly posted: Posted; readonly atUs: number }[] = [];
   private readonly afterTasks: (() => void)[] = [];
   /** By source: when its last task is due, in ms. */
@@ -63,14 +68,15 @@ export class PageLoad implements Neighbour {
   /** False once the tab has ended outside any handler, where no fact can be stated. */
   private hasContext = true;
 
-  constructor(run: BrowserRun, machine: ProcessHost, app: AppProcess, url: URL) {
+  constructor(run: BrowserRun, machine: ProcessHost, app: AppProcess, url: URL, worker?: WorkerIdentity) {
+    this.worker = worker;
     this.run = run;
     this.id = machine.id;
     this.machine = machine;
     this.app = app;
     this.url = url;
     ({ profile: this.profile, slot: this.slot } = run.placeOf(machine.id));
-    this.isHidden = this.slot.isHidden;
+    this.isHidden = this.isToBeHidden;
     this.isOnline = this.slot.offlineBy.size === 0;
     app.afterAct = () => {
       for (let work = this.afterTasks.shift(); work !== undefined; work = this.afterTasks.shift()) work();
@@ -79,6 +85,10 @@ export class PageLoad implements Neighbour {
 
   get isAlive(): boolean {
     return !this.app.dead;
+  }
+
+  private get isToBeHidden(): boolean {
+    return this.worker === undefined && this.slot.isHidden;
   }
 
   get nowUs(): number {
@@ -119,7 +129,14 @@ export class PageLoad implements Neighbour {
     const atMs = Math.floor(this.run.cluster.nowUs / 1_000);
     draws.count = draws.atMs === atMs ? draws.count + 1 : 0;
     draws.atMs = atMs;
-    return finish(mix(mix(mix(hashText(this.id), this.run.seed), atMs), draws.count)) / 4_294_967_296;
+    return (
+      finish(
+        mix(
+          mix(mix(hashText(this.worker === undefined ? this.id : `${this.id} ${this.worker.label}`), this.run.seed), atMs),
+          draws.count,
+        ),
+      ) / 4_294_967_296
+    );
   }
 
   now(): number {
@@ -155,12 +172,20 @@ export class PageLoad implements Neighbour {
   /** States a fact. Call it in a task of this tab, or while it ends. `describe` is called only in a run with a trace. */
   state(fact: PageFact, describe: () => Omit<PageEvent, "profile">, data?: object): void {
     if (!this.hasContext) return;
-    this.machine.ctx.pageFact(fact, this.isTraced ? { ...withCaller(describe()), profile: this.profile.name } : undefined, data);
-    this.mustYield ||= fact !== "storage-read";
+    const { profile, worker } = this;
+    const event = this.isTraced
+      ? { ...withCaller(describe()), profile: profile.name, ...(worker && { worker: worker.label }) }
+      : undefined;
+    this.record(fact, event, data);
+  }
+
+  protected record(fact: PageFact, event: PageEvent | undefined, data?: object): void {
+    this.machine.ctx.pageFact(fact, event, data);
+    this.slot.threads.mustYield ||= fact !== "storage-read";
   }
 
   refresh(): void {
-    const [isHidden, isOnline] = [this.slot.isHidden, this.slot.offlineBy.size === 0];
+    const [isHidden, isOnline] = [this.isToBeHidden, this.slot.offlineBy.size === 0];
     this.post("page", () => {
       if (isHidden === this.isHidden) return;
       this.machine.ctx.noteLife(isHidden ? "hidden" : "shown");
@@ -215,7 +240,7 @@ export class PageLoad implements Neighbour {
     if (currentProcess() === this.app) {
       this.emptyInbox();
       this.schedule(posted);
-    } else if (this.inbox.push({ posted, atUs: this.nowUs }) === 1) this.run.wake(this.id);
+    } else if (this.inbox.push({ posted, atUs: this.nowUs }) === 1) this.slot.threads.wake();
   }
 
   private schedule({ work, delayMs, source }: Posted): void {

@@ -13,6 +13,7 @@ import { PageLoad } from "./page-load.ts";
 import type { Departure } from "./profile.ts";
 import type { TabEnding } from "./tab.ts";
 import { openWindow, type PageWindow } from "./window.ts";
+import type { TabThreads } from "./workers/threads.ts";
 
 export interface PageOptions extends NodeMachineOptions {
   readonly program: BundledProgram;
@@ -31,14 +32,21 @@ const reloadMs = 20;
 /** The options of the machine of a tab. */
 export function withPage(run: BrowserRun, options: PageOptions): MachineOptions<PageProcess> {
   let current: PageProcess | undefined;
+  let threads: TabThreads | undefined;
   return {
     ...options,
+    threads: () => threads,
     launch(machine) {
+      ({ threads } = run.placeOf(machine.id).slot);
+      threads.machine = machine;
       current = new PageProcess(run, machine, options);
       return current;
     },
     restartDelayMs: reloadMs,
-    onPowerCut: () => current?.end("kill", true),
+    onPowerCut() {
+      threads?.cutPower();
+      current?.end("kill", true);
+    },
     supervisor({ wasTerminating }, { ctx }) {
       if (wasTerminating) return "restart";
       // Invariants learn from an exit that the page no longer holds what it has stated.
@@ -74,9 +82,7 @@ export class PageProcess extends NodeProcess {
   override runDue(): boolean {
     const { load } = this;
     load.emptyInbox();
-    if (!load.mustYield) return super.runDue();
-    load.mustYield = false;
-    return false;
+    return !load.slot.threads.mustYield && super.runDue();
   }
 
   override exitIfIdle(): void {}
@@ -100,6 +106,7 @@ export class PageProcess extends NodeProcess {
   private evaluate({ program, version }: PageOptions, node: Runtime): unknown {
     const { load } = this;
     const { slot } = load;
+    load.site = program.code();
     slot.load = load;
     slot.departure = undefined;
     const window = openWindow(load, node, () => this.leave({ how: "reload" }, true));

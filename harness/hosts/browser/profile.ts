@@ -4,11 +4,12 @@ import type { NodeId } from "../../protocol.ts";
 import type { BrowserStrike } from "../../sim/model/pages.ts";
 import { type BrowserCrash, type Loss, ProfileDisk } from "./disk.ts";
 import { CookieStore } from "./network/cookies.ts";
-import type { Tab, TabEnding } from "./tab.ts";
+import type { Tab, TabEnding, WorkerEnding, WorkerIdentity } from "./tab.ts";
+import { TabThreads } from "./workers/threads.ts";
 
 /** How a person ends a page. With `isTimed`, that takes the longest possible time. */
 export interface Departure {
-  readonly how: Exclude<TabEnding, "kill">;
+  readonly how: Extract<TabEnding, "reload" | "close">;
   readonly isTimed?: true;
 }
 
@@ -20,6 +21,15 @@ export interface Neighbour extends Tab {
   readonly isDiskFull: boolean;
   /** Set once a fault is to end its whole browser. */
   strike?: BrowserStrike;
+}
+
+/** A worker that runs, as its profile and the faults see it. */
+export interface RunningWorker extends WorkerIdentity {
+  /** The tab on whose machine it runs. */
+  readonly slot: TabSlot;
+  /** Lets it notice that the network has gone or returned. */
+  refresh(): void;
+  end(how: WorkerEnding): void;
 }
 
 /** One tab of a profile, through all its loads. */
@@ -36,9 +46,11 @@ export class TabSlot {
   readonly offlineBy = new Set<string>();
   /** Its sessionStorage, by origin. */
   readonly sessions = new Map<string, Map<string, string>>();
+  readonly threads: TabThreads;
 
-  constructor(id: NodeId) {
+  constructor(id: NodeId, wake: () => void) {
     this.id = id;
+    this.threads = new TabThreads(id, wake);
   }
 
   get isHidden(): boolean {
@@ -54,18 +66,20 @@ export class Profile {
   readonly slots: readonly TabSlot[];
   readonly disk = new ProfileDisk();
   readonly cookies: CookieStore;
+  /** Those of all kinds, oldest first. */
+  readonly workers = new Set<RunningWorker>();
   /** What its last crash has lost, until the next load has stated that. */
   loss: { readonly cause: BrowserCrash["cause"]; readonly writes: Loss } | undefined;
   readonly maxHopMs: number;
   private readonly origins = new Map<string, Map<unknown, unknown>>();
 
-  /** `speed`: a random integer. `nowUs`: the time of the run. */
-  constructor(name: string, tabs: readonly NodeId[], speed: number, nowUs: () => number) {
+  /** `speed`: a random integer. `nowUs`: the time of the run. `wake`: makes the machine of a tab look for new tasks. */
+  constructor(name: string, tabs: readonly NodeId[], speed: number, nowUs: () => number, wake: (tab: NodeId) => void) {
     this.name = name;
     this.cookies = new CookieStore((names, user, undo) =>
       this.disk.addCookie({ ...(user === "script" && { beganAtUs: nowUs() }), atUs: nowUs(), subject: () => names, undo }),
     );
-    this.slots = tabs.map((id) => new TabSlot(id));
+    this.slots = tabs.map((id) => new TabSlot(id, () => wake(id)));
     this.maxHopMs = hopLimitsMs[speed % hopLimitsMs.length]!;
   }
 

@@ -102,7 +102,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     SVGTextContentElement SVGTextElement SVGTextPathElement SVGTextPositioningElement SVGTitleElement SVGTransform SVGTransformList
     SVGUnitTypes SVGUseElement SVGViewElement Sanitizer Scheduler Scheduling Screen ScreenDetailed ScreenDetails ScreenOrientation
     ScriptProcessorNode ScrollTimeline SecurityPolicyViolationEvent Selection Sensor SensorErrorEvent Serial SerialPort
-    ServiceWorker ServiceWorkerContainer ServiceWorkerRegistration ShadowRoot SharedWorker SnapEvent SourceBuffer SourceBufferList
+    ServiceWorker ServiceWorkerContainer ServiceWorkerRegistration ShadowRoot SnapEvent SourceBuffer SourceBufferList
     SpeechGrammar SpeechGrammarList SpeechRecognition SpeechRecognitionErrorEvent SpeechRecognitionEvent SpeechRecognitionPhrase
     SpeechSynthesis SpeechSynthesisErrorEvent SpeechSynthesisEvent SpeechSynthesisUtterance SpeechSynthesisVoice StaticRange
     StereoPannerNode StorageBucket StorageBucketManager StorageManager StylePropertyMap StylePropertyMapReadOnly StyleSheet
@@ -120,7 +120,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     WebGLShader WebGLShaderPrecisionFormat WebGLSync WebGLTexture WebGLTransformFeedback WebGLUniformLocation WebGLVertexArrayObject
     WebKitCSSMatrix WebKitMutationObserver WebSocketError WebSocketStream WebTransport WebTransportBidirectionalStream
     WebTransportDatagramDuplexStream WebTransportError WheelEvent WindowControlsOverlay WindowControlsOverlayGeometryChangeEvent
-    Worker Worklet XMLDocument XMLSerializer XPathEvaluator
+    Worklet XMLDocument XMLSerializer XPathEvaluator
     XPathExpression XPathResult XRAnchor XRAnchorSet XRBoundedReferenceSpace XRCPUDepthInformation XRCamera XRCompositionLayer
     XRCubeLayer XRCylinderLayer XRDOMOverlayState XRDepthInformation XREquirectLayer XRFrame XRHand XRHitTestResult XRHitTestSource
     XRInputSource XRInputSourceArray XRInputSourceEvent XRInputSourcesChangeEvent XRJointPose XRJointSpace XRLayer XRLayerEvent

@@ -25,7 +25,19 @@ export interface Tab {
   note(event: StorageNote): void;
 }
 
-export type TabEnding = "reload" | "close" | "kill";
+/** "worker": it was a worker, and has ended in any way. */
+export type TabEnding = "reload" | "close" | "kill" | "worker";
+
+export type WorkerKind = "dedicated" | "shared" | "service";
+
+/** "close": by itself. "orphan": the pages that used it have gone. "stop": the browser has stopped an idle service worker. */
+export type WorkerEnding = "terminate" | "close" | "orphan" | "stop" | "kill" | "power-cut";
+
+export interface WorkerIdentity {
+  readonly kind: WorkerKind;
+  /** Its name in stories and facts: "shared worker sync.js". */
+  readonly label: string;
+}
 
 /** One request of a transaction. */
 export interface StorageAccess {

@@ -497,9 +497,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       if (task !== undefined) {
         if (task.scheduledBy > 0) this.ctx.continues(task.scheduledBy);
         if (task.run !== undefined) this.deliver(task.run);
-      } else if (this.current?.runDue() !== true) break;
+      } else if ((this.options.threads?.()?.runDue(this.current) ?? this.current?.runDue()) !== true) break;
     }
-    const next = Math.min(this.kernel.next ?? Number.POSITIVE_INFINITY, this.current?.nextMs ?? Number.POSITIVE_INFINITY);
+    const never = Number.POSITIVE_INFINITY;
+    const next = Math.min(this.kernel.next ?? never, this.current?.nextMs ?? never, this.options.threads?.()?.nextMs ?? never);
     // The process would never be woken, and would be blamed for a hang.
     assertInvariant(!Number.isNaN(next), "the next task of a machine has a time");
     if (next < this.armedMs) {

@@ -10,7 +10,7 @@ import type { Image } from "./disk/image.ts";
 import type { Overlay } from "./disk/overlay.ts";
 import type { NameOptions } from "./network/resolver.ts";
 import type { Segment } from "./network/tcp.ts";
-import type { Exit, Launcher, Process, ProcessHost } from "./process.ts";
+import type { Exit, Launcher, Process, ProcessHost, Threads } from "./process.ts";
 import type { Supervisor, SupervisorOptions } from "./supervisor.ts";
 
 export interface MachineOptions<P extends Process = Process> extends NameOptions, SupervisorOptions {
@@ -66,6 +66,7 @@ export interface MachineOptions<P extends Process = Process> extends NameOptions
   readonly onProcess?: ((node: NodeId, process: Process) => void) | undefined;
   /** Called when a process has ended by itself, before the supervisor. `isTerminating`: it had got SIGTERM. */
   readonly onExit?: ((exit: Exit, isTerminating: boolean, host: ProcessHost) => void) | undefined;
+  readonly threads?: () => Threads | undefined;
   /** Called when a process has ended in any way, and at a kill that finds none. */
   readonly onStop?: () => void;
 }

@@ -67,6 +67,12 @@ export interface Process {
   callStack?(which: "current" | "waiting"): CallStack | undefined;
 }
 
+/** Code that runs on a machine beside its process, and may outlive it: the workers of a browser. */
+export interface Threads extends Pick<Process, "nextMs"> {
+  /** Does one piece of the work that is due now, of the process or of a thread. Returns false if there was none. */
+  runDue(process: Process | undefined): boolean;
+}
+
 /** The part of a process that takes requests without a network, and shows its state. */
 export interface LocalNode {
   readonly isReady: boolean;

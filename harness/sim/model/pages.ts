@@ -40,11 +40,15 @@ export type PageFact =
   | "storage-loss"
   | "channel-post"
   | "channel-miss"
+  | "worker-start"
+  | "worker-end"
   | "uncaught-error";
 
 /** The details of such a fact that only a trace contains. */
 export interface PageEvent {
   readonly profile: string;
+  /** Set if a worker has stated it, on the machine of this tab: "shared worker sync.js". */
+  readonly worker?: string;
   /** A sentence without the name of the tab: "is hidden". */
   readonly text: string;
   /** The line that began the transaction or the call. */

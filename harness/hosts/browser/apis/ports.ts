@@ -1,66 +1,110 @@
-/** MessageChannel and `window.postMessage`, which connect two parts of one page. */
+/**
+ * MessageChannel and `window.postMessage`, and the messages that pages and workers send to each other.
+ *
+ * A channel has two *ends*. An end keeps the messages that have not been dispatched yet, and at most one port stands for it. A transfer takes
+ * the end from its port, and gives it to a new port in the receiver. So no message is lost while an end is on its way.
+ */
 
 import { defineHandlers } from "../../nodejs/events.ts";
+import { cloneWithTransfer } from "../clone.ts";
 import type { PageLoad } from "../page-load.ts";
 import { dispatch, eventClasses, PageTarget } from "./events.ts";
 
-interface Message {
+/** A copy of a value, with the ports that were transferred. They belong to no scope until `unpack`. */
+export interface Message {
   readonly data: unknown;
   readonly ports: readonly MessagePort[];
 }
 
-interface PortState {
-  readonly load: PageLoad;
-  other: MessagePort | undefined;
-  /** What has arrived before `start`. Undefined afterwards. */
-  waiting: Message[] | undefined;
+interface End {
+  other: End | undefined;
+  readonly queue: Message[];
+  port: MessagePort;
+  /** Undefined while it is being transferred. */
+  load: PageLoad | undefined;
+  isStarted: boolean;
 }
 
-const states = new WeakMap<object, PortState>();
+/** A port that has been transferred has none. */
+const ends = new WeakMap<object, End>();
 
-/** A port stays the same object, since it cannot leave its page. `transfer`: a list, or options that have one. */
-function copyOf(value: unknown, transfer: unknown): Message {
+/** Makes a new port stand for the end. */
+function attach(end: Omit<End, "port">, port = new MessagePort()): End {
+  const attached = Object.assign(end, { port });
+  ends.set(port, attached);
+  return attached;
+}
+
+function createEnds(): [End, End] {
+  const create = (): End => attach({ other: undefined, queue: [], load: undefined, isStarted: false });
+  const [first, second] = [create(), create()];
+  first.other = second;
+  second.other = first;
+  return [first, second];
+}
+
+/** Copies a value for another scope. `transfer`: a list, or options that have one. Throws a DataCloneError as `postMessage` does. */
+export function pack(value: unknown, transfer?: unknown): Message {
   const all = [...((Array.isArray(transfer) ? transfer : Object(transfer).transfer) ?? [])] as object[];
-  const ports = all.filter((one) => one instanceof MessagePort);
-  const copy: { value: unknown; ports: object[] } = structuredClone(
-    { value, ports },
-    { transfer: all.filter((one) => !states.has(one)) as ArrayBuffer[] },
+  const given = all.filter((one) => one instanceof MessagePort);
+  if (new Set(given).size < given.length || given.some((port) => !ends.has(port)))
+    throw new DOMException("A port is transferred twice.", "DataCloneError");
+  const successors = new Map(given.map((port) => [port, new MessagePort()]));
+  const data = cloneWithTransfer(
+    value,
+    all.filter((one) => !(one instanceof MessagePort)),
+    successors,
   );
-  const seen = new Set<unknown>();
-  const restore = (part: unknown): unknown => {
-    const port = ports[copy.ports.indexOf(part as object)];
-    if (port !== undefined || typeof part !== "object" || part === null || seen.has(part)) return port ?? part;
-    seen.add(part);
-    if (!ArrayBuffer.isView(part)) for (const [key, member] of Object.entries(part)) Reflect.set(part, key, restore(member));
-    return part;
-  };
-  return { data: ports.length === 0 ? copy.value : restore(copy.value), ports };
+  for (const [port, successor] of successors) {
+    attach(Object.assign(ends.get(port)!, { load: undefined, isStarted: false }), successor);
+    ends.delete(port);
+  }
+  return { data, ports: [...successors.values()] };
 }
 
-function deliver(port: MessagePort, message: Message): void {
-  const { load, waiting } = states.get(port)!;
-  if (waiting !== undefined) waiting.push(message);
-  else load.post("message", () => dispatch(load, port, new eventClasses.MessageEvent("message", { ...message })));
+/** Gives the ports of a message to its receiver. Returns the fields of its event. */
+export function unpack(load: PageLoad, { data, ports }: Message): { data: unknown; ports: readonly MessagePort[] } {
+  for (const port of ports) ends.get(port)!.load = load;
+  return { data, ports: Object.freeze(ports) };
+}
+
+/** A new channel: a port of `load`, and a message that transfers the other one. */
+export function openChannel(load: PageLoad): { readonly port: EventTarget; readonly other: Message } {
+  const [own, other] = createEnds();
+  own.load = load;
+  return { port: own.port, other: { data: undefined, ports: [other.port] } };
+}
+
+/** Queues the task that dispatches the oldest message of an end. */
+function deliver(end: End, delayMs: number): void {
+  const { port, load } = end;
+  const work = (): void => {
+    if (end.port === port) dispatch(load!, port, new eventClasses.MessageEvent("message", unpack(load!, end.queue.shift()!)));
+  };
+  load!.post("message", work, delayMs);
 }
 
 class MessagePort extends PageTarget {
   postMessage(value: unknown, transfer?: unknown): void {
-    const message = copyOf(value, transfer);
-    const { other } = states.get(this)!;
-    if (other !== undefined) deliver(other, message);
+    const message = pack(value, transfer);
+    const { other, load } = ends.get(this) ?? {};
+    if (other === undefined || load?.isAlive === false || other.load?.isAlive === false) return;
+    other.queue.push(message);
+    if (other.isStarted) deliver(other, other.load === load ? 0 : other.load!.hopMs());
   }
 
   start(): void {
-    const state = states.get(this)!;
-    const { waiting = [] } = state;
-    state.waiting = undefined;
-    for (const message of waiting) deliver(this, message);
+    const end = ends.get(this);
+    if (end === undefined || end.isStarted) return;
+    end.isStarted = true;
+    for (const _ of end.queue) deliver(end, 0);
   }
 
   close(): void {
-    const state = states.get(this)!;
-    if (state.other !== undefined) states.get(state.other)!.other = undefined;
-    state.other = undefined;
+    const end = ends.get(this);
+    if (end?.other === undefined) return;
+    end.other.other = undefined;
+    end.other = undefined;
   }
 }
 
@@ -74,22 +118,28 @@ Object.defineProperty(MessagePort.prototype, "onmessage", {
   },
 });
 
-export function createMessaging(load: PageLoad, window: EventTarget): Record<string, unknown> {
+export function createChannels(load: PageLoad): Record<string, unknown> {
   class MessageChannel {
-    readonly port1 = new MessagePort();
-    readonly port2 = new MessagePort();
+    readonly port1: MessagePort;
+    readonly port2: MessagePort;
 
     constructor() {
-      states.set(this.port1, { load, other: this.port2, waiting: [] });
-      states.set(this.port2, { load, other: this.port1, waiting: [] });
+      const [first, second] = createEnds();
+      first.load = second.load = load;
+      this.port1 = first.port;
+      this.port2 = second.port;
     }
   }
-  const postMessage = (value: unknown, options?: unknown, transfer?: unknown): void => {
+  return { MessageChannel, MessagePort };
+}
+
+/** `window.postMessage`. */
+export function createPostMessage(load: PageLoad, window: EventTarget): unknown {
+  return (value: unknown, options?: unknown, transfer?: unknown): void => {
     const { origin } = load.url;
     const wanted = String((typeof options === "string" ? options : Object(options).targetOrigin) ?? "/");
-    const init = { ...copyOf(value, transfer ?? options), origin, source: window };
+    const init = { ...unpack(load, pack(value, transfer ?? options)), origin, source: window };
     if (wanted === "*" || wanted === "/" || new URL(wanted).origin === origin)
       load.post("message", () => dispatch(load, window, new eventClasses.MessageEvent("message", init)));
   };
-  return { MessageChannel, MessagePort, postMessage };
 }

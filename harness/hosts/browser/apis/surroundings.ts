@@ -96,6 +96,6 @@ export function createNavigator(
     },
     locks: createLocks(load),
     storage,
-    sendBeacon,
+    ...(load.worker === undefined && { sendBeacon }),
   });
 }

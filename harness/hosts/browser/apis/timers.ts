@@ -175,8 +175,10 @@ export function createTimers(load: PageLoad, global: object): Record<string, unk
     setInterval: (handler: unknown, timeout?: unknown, ...args: unknown[]) => timers.set(handler, timeout, args, true),
     clearTimeout: clear,
     clearInterval: clear,
-    requestIdleCallback: (callback: Callback) => timers.set(idle(callback), 1 + load.random() * frameMs, [], false),
-    cancelIdleCallback: clear,
-    ...createFrames(load),
+    ...(load.worker === undefined && {
+      requestIdleCallback: (callback: Callback) => timers.set(idle(callback), 1 + load.random() * frameMs, [], false),
+      cancelIdleCallback: clear,
+    }),
+    ...((load.worker?.kind ?? "dedicated") === "dedicated" && createFrames(load)),
   });
 }

@@ -2,7 +2,7 @@
  * Bundles a script for the simulated browser with esbuild, as the project's own bundler would. So the same statements are left out, and the
  * modules run in the same order. A load also makes no module objects, and calls an import directly.
  *
- * A bundle depends only on its entry, and run.ts gives it any global object. So the script of a worker can be another bundle.
+ * The script of each worker is a bundle of its own: see workers.ts.
  */
 
 import { createHash } from "node:crypto";
@@ -20,17 +20,20 @@ import {
 } from "../../nodejs/modules/bundle.ts";
 import type { NodeUse } from "../../nodejs/modules/node-use.ts";
 import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
+import { workerGlobals, workerHandlers } from "../global-names.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
 import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
 import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
+import { bundleWorkers, type NamedScripts } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
   /** The global variables that each load has to itself. */
   readonly globals: readonly string[];
   /** A condition of the `exports` of packages. */
   readonly mode: Mode;
+  readonly isWorker?: boolean;
 }
 
 export interface ScriptBundle extends Bundle {
@@ -45,7 +48,7 @@ const [javaScript, typeScript] = [
   [".ts", ".mts", ".tsx"],
 ];
 
-function buildOptions(entry: string, { from, mode }: ScriptOptions) {
+function buildOptions(entry: string, { from, mode, isWorker }: ScriptOptions) {
   const tsconfig = isPath(entry) ? referencedConfigOf(entry) : undefined;
   return {
     ...(tsconfig !== undefined && { tsconfig }),
@@ -67,6 +70,7 @@ function buildOptions(entry: string, { from, mode }: ScriptOptions) {
       "process.env.NODE_ENV": `${helpers}.env.NODE_ENV`,
       "process.env": `${helpers}.env`,
       "import.meta.glob": globFunction,
+      ...(isWorker && Object.fromEntries(workerHandlers.map((name) => [name, `globalThis.${name}`]))),
     },
     keepNames: true,
     banner: { js: scriptHead },
@@ -80,8 +84,28 @@ function buildOptions(entry: string, { from, mode }: ScriptOptions) {
 /** `entry`: an absolute path, or the name of a package. @throws BundleError */
 export async function bundleScript(entry: string, given: ScriptOptions): Promise<ScriptBundle> {
   const options = { ...given, root: realpathSync.native(given.root), from: realpathSync.native(given.from) };
+  const named: NamedScripts = new Map();
+  const { program, hash, ...rest } = await bundleOne(entry, options, named);
+  const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
+  const workers = await bundleWorkers(named, options.root, async (file) => {
+    const { program, hash } = await bundleOne(file, ofWorker, named);
+    return { program, hash };
+  });
+  const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
+  const name =
+    hashes.length === 0
+      ? hash
+      : createHash("sha256")
+          .update([hash, ...hashes].join())
+          .digest("hex")
+          .slice(0, 16);
+  return { name: `${name}.code.json`, text: JSON.stringify({ ...program, workers }), ...rest };
+}
+
+/** `named` gets the scripts that its modules name. @throws BundleError */
+async function bundleOne(entry: string, options: ScriptOptions, named: NamedScripts) {
   const { root, from } = options;
-  const files = new ModuleFiles(root);
+  const files = new ModuleFiles(root, named);
   const { build } = await import("esbuild");
   const { metafile, outputFiles } = await build({
     ...buildOptions(entry, options),
@@ -94,7 +118,7 @@ export async function bundleScript(entry: string, given: ScriptOptions): Promise
   const [map, code] = [".map", ".js"].map((ending) => outputFiles.find(({ path }) => path.endsWith(ending))!.text);
   const paths = Object.fromEntries(Object.keys(metafile.inputs).map((one) => [one, toSimulatedPath(resolve(from, one), root)]));
   const file = resolve(from, first);
-  const script = cachedScript([file, options.replace], [code!, map!, paths, from]);
+  const script = cachedScript([file, options.replace, options.isWorker], [code!, map!, paths, from]);
   // The hash leaves out how deep the project lies, so that it is the same on every machine.
   const hashed = JSON.stringify([script.code.replace(/(?:\.\.\/)+/g, ""), JSON.parse(map!).mappings, options.globals]);
   const hash = createHash("sha256").update(hashed).digest("hex").slice(0, 16);
@@ -104,7 +128,7 @@ export async function bundleScript(entry: string, given: ScriptOptions): Promise
     // Roles may share an entry and differ in their bundles.
     sources: { [main]: { file: `${file}.${hash}.js`, kind: "script", isBundle: true, ...script } },
   };
-  return { name: `${hash}.code.json`, text: JSON.stringify(packed), entry: file, nodeUse: files.nodeUse };
+  return { program: packed, hash, entry: file, nodeUse: files.nodeUse };
 }
 
 /** Parsing a bundle takes longer than building it. The cache has only the latest script for each `key`, because a script is large. */

@@ -14,6 +14,7 @@ import { wasmAsModule } from "../../nodejs/modules/wasm-imports.ts";
 import { withGlobs } from "./glob.ts";
 import { emptyModule, substitute } from "./imports.ts";
 import { urlPathOf } from "./urls.ts";
+import { findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
 const isMedium = /\.(?:svg|png|jpe?g|gif|webp|avif|ico|woff2?|ttf|otf|mp[34]|wav|ogg|webm)$/;
@@ -24,12 +25,14 @@ export class ModuleFiles {
     setup: (build) => build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args)),
   };
   private readonly root: string;
+  private readonly named: NamedScripts;
   private readonly resolver = new Resolver();
   private readonly facts = new Set<string>();
   private usesNode = false;
 
-  /** `root`: the real path of the project's folder. */
-  constructor(root: string) {
+  /** `root`: the real path of the project's folder. `named` gets the scripts that the files name. */
+  constructor(root: string, named: NamedScripts) {
+    this.named = named;
     this.root = root;
   }
 
@@ -42,8 +45,8 @@ export class ModuleFiles {
     if (isOfUser(file)) reportPaths([file]);
     const query = new URLSearchParams(suffix);
     const url = JSON.stringify(urlPathOf(toSimulatedPath(file, this.root)));
-    if (query.has("worker") || query.has("sharedworker"))
-      return { errors: [{ text: "the simulated browser has no workers; name a substitute in the role's `replace`" }] };
+    if (query.has("worker") || query.has("sharedworker")) return { contents: this.workerModule(file, query) };
+    if (query.has("url") && /\.[cm]?js$/.test(file)) this.named.set(urlOfFile(file, this.root), file);
     if (query.has("raw")) return { contents: readCode(file).toString(), loader: "text" };
     // As JSON, a value serves both `import` and `require`.
     if (query.has("url") || isMedium.test(file)) return { contents: url, loader: "json" };
@@ -62,8 +65,18 @@ export class ModuleFiles {
     return { contents: isPartial ? `${text}\nexport * from "${emptyModule}";` : text, loader };
   }
 
+  /** As in Vite, the default export is a constructor, or with `&url` the URL. */
+  private workerModule(file: string, query: URLSearchParams): string {
+    const url = urlOfFile(file, this.root);
+    this.named.set(url, file);
+    if (query.has("url")) return `export default ${JSON.stringify(url)};`;
+    const create = `new ${query.has("worker") ? "Worker" : "SharedWorker"}(${JSON.stringify(url)}, { type: "module", name: options?.name })`;
+    return `export default function WorkerWrapper(options) { return ${create}; }`;
+  }
+
   private readScript(file: string): string {
     const text = readWithStandIns(file);
+    findNamedScripts(text, file, this.root, this.named);
     this.usesNode ||= file === ownModules.get("seedquake/node");
     // The map of a package may name sources that are not installed, or that seem to be the user's.
     if (!isOfUser(file)) return text.replace(/(?<=^\/[/*][#@] )sourceMappingURL=/gm, "");

@@ -17,6 +17,7 @@ const abortReasons: Readonly<Record<TabEnding, string>> = {
   reload: "its tab was reloaded",
   close: "its tab was closed",
   kill: "its tab crashed",
+  worker: "its worker ended",
 };
 
 export interface DatabaseOptions {

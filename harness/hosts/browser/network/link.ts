@@ -54,7 +54,7 @@ export function openLink(
   url: URL,
   listener: LinkListener,
 ): Link | undefined {
-  const { app, machine } = scope;
+  const { app } = scope;
   if (isEncrypted(app, url)) return openEncrypted(scope, builtin, url, listener);
   const route = findRoute(app, url.hostname, Number(url.port || (url.protocol === "https:" ? 443 : 80)));
   if (route === undefined) return undefined;
@@ -79,7 +79,7 @@ export function openLink(
     failed: onEnd,
     drained() {},
   };
-  const connection = machine.tcp.connect(route.node, route.port, end, undefined, route);
+  const connection = app.host.tcp.connect(route.node, route.port, end, undefined, route);
   connection.timeouts = chromiumPolicy.timeouts;
   const link: Link = {
     listener,

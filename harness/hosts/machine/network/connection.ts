@@ -96,6 +96,8 @@ export class Connection {
   isUpgraded = false;
   /** Set if it stays open when the process ends, as a browser keeps that of a beacon. */
   outlivesProcess = false;
+  /** Whether one of the machine's `Threads` has opened it, and will close it. */
+  isOfThread = false;
   /** Set once the program has shut down both directions. Further data then breaks the connection. */
   refusesData = false;
   /** The `timeoutMs` of the stack shortens each. */

@@ -235,12 +235,12 @@ export class TcpStack implements Stack {
     this.listeners.clear();
     this.former = undefined;
     for (const connection of [...this.connections.values()]) {
-      if (connection.outlivesProcess) continue;
+      if (connection.outlivesProcess || connection.isOfThread) continue;
       if (this.unaccepted.has(connection)) connection.reset();
       else connection.close();
     }
     this.unaccepted.clear();
-    this.pending.clear();
+    for (const connection of this.pending) if (!connection.isOfThread) this.pending.delete(connection);
   }
 
   /**

@@ -44,7 +44,16 @@ export interface PackedProgram extends Packed {
   readonly listed: Readonly<Record<string, string>>;
   /** Set for the script of a page: the global variables that each of its loads has to itself. */
   readonly pageGlobals?: readonly string[];
+  /** Set for the script of a page: the scripts that it may run as workers, by the paths of their URLs. */
+  readonly workers?: Readonly<Record<string, PackedWorker>>;
 }
+
+/** A bundle, a script that needs no bundler, or why the file cannot be bundled. `hash` differs for different code. */
+export type PackedWorker = { readonly hash: string } & (
+  | { readonly program: PackedProgram }
+  | { readonly text: string; readonly file: string }
+  | { readonly error: string }
+);
 
 export interface BundleOptions {
   /** The folder that the program sees as /app. */

@@ -1,0 +1,91 @@
+/**
+ * Finds and bundles the scripts that a page may run as workers. A run cannot wait for the bundler, so this happens before any URL is known.
+ *
+ * A script *names* a file with `new URL("./a.js", import.meta.url)`, with an import that ends in `?worker`, or with a string such as "/sw.js"
+ * for a file of the site. The scripts that it names may name further ones. One that cannot be bundled is an error only if a worker needs it.
+ */
+
+import { createHash } from "node:crypto";
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { parse } from "acorn";
+import { reportPaths } from "../../common/inputs.ts";
+import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
+import { urlPathOf } from "./urls.ts";
+
+/** By the path of a URL: the file. */
+export type NamedScripts = Map<string, string>;
+
+const besideModule =
+  /new\s+URL\(\s*(?:\/\*[^*]*\*\/\s*)?(["'`])([^"'`\s]+\.[cm]?[jt]sx?)(?:\?[^"'`]*)?\1\s*,\s*(?:""\s*\+\s*)?import\.meta\.url/g;
+const anyString = /(?<!\b(?:from|import|require)\s*\(?\s*)(["'`])([\w./@-]+\.[cm]?[jt]s)(?:\?[^"'`]*)?\1/g;
+
+const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+
+/** The path of the URL of a module or of a file beside it. */
+export const urlOfFile = (file: string, root: string): string => urlPathOf(toSimulatedPath(file, root));
+
+/** Adds the scripts that the text of `file` names. */
+export function findNamedScripts(text: string, file: string, root: string, found: NamedScripts): void {
+  const add = (url: string, candidates: readonly string[]): void => {
+    const script = candidates.find(isFile);
+    if (script !== undefined) found.set(url, realpathSync.native(script));
+  };
+  const addOfSite = (name: string): void => {
+    const url = new URL(name, "http://site/").pathname;
+    add(url, [join(root, "public", url), join(root, url)]);
+  };
+  const addBeside = (name: string): void => {
+    const other = resolve(dirname(file), name);
+    add(new URL(name, `http://site${urlOfFile(file, root)}`).pathname, [other, other.replace(/js$/, "ts")]);
+  };
+  if (text.includes("import.meta.url"))
+    for (const [, , name] of text.matchAll(besideModule)) (name!.startsWith("/") ? addOfSite : addBeside)(name!);
+  const imports = text.includes("importScripts");
+  if (!isOfUser(file) && !imports) return;
+  for (const [, , name] of text.matchAll(anyString)) {
+    addOfSite(name!);
+    if (imports && !name!.startsWith("/")) addBeside(name!);
+  }
+}
+
+/** The text of a file that runs without a bundler. */
+function plainTextOf(file: string): string | undefined {
+  if (!/\.[cm]?js$/.test(file)) return undefined;
+  const text = readFileSync(file, "utf8");
+  // A UMD library mentions `require` too, and tests for it first.
+  if (
+    /\bimport\s*\(|\bprocess\.env\./.test(text) ||
+    (/\brequire\s*\(/.test(text) && !/\btypeof (?:exports|module|require)\b/.test(text))
+  )
+    return undefined;
+  try {
+    parse(text, { ecmaVersion: "latest" });
+    return text;
+  } catch {
+    return undefined;
+  }
+}
+
+/** `named`: by the page. `bundle` adds to it what the script names in turn. */
+export async function bundleWorkers(
+  named: NamedScripts,
+  root: string,
+  bundle: (file: string) => Promise<{ readonly program: PackedProgram; readonly hash: string }>,
+): Promise<Record<string, PackedWorker>> {
+  const pack = async (file: string): Promise<PackedWorker> => {
+    if (isOfUser(file)) reportPaths([file]);
+    const text = plainTextOf(file);
+    if (text === undefined)
+      return bundle(file).catch((error: unknown) => {
+        if (error instanceof BundleError) return { error: error.message, hash: "" };
+        throw error;
+      });
+    findNamedScripts(text, file, root, named);
+    return { text, file, hash: createHash("sha256").update(text).digest("hex").slice(0, 16) };
+  };
+  const workers: Record<string, PackedWorker> = {};
+  // The loop also sees what is added meanwhile.
+  for (const [url, file] of named) workers[url] = await pack(file);
+  return Object.fromEntries(Object.entries(workers).sort(([a], [b]) => (a < b ? -1 : 1)));
+}

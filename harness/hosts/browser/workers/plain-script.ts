@@ -1,0 +1,115 @@
+/**
+ * Runs a worker's script that imports nothing, as it is.
+ *
+ * What a classic script declares at its top level is global, so that `importScripts` can share it. All workers share one real global object,
+ * so the script runs as a function, and each such name becomes an accessor of the worker's global object:
+ *
+ *   with (names) return function () { __share("count", () => count, (value) => count = value, true); var count = 0; }
+ *
+ * `names` has the worker's globals, and each name that the script assigns without declaring it.
+ */
+
+import { compileFunction } from "node:vm";
+import { type Pattern, type Program, parse } from "acorn";
+import { recursive, simple } from "acorn-walk";
+import { outsideProcess } from "../../nodejs/app-process.ts";
+import { endRun } from "../../nodejs/builtins/refused.ts";
+import { moduleSyntax } from "../../nodejs/modules/translate.ts";
+import { noteSource } from "../../nodejs/places.ts";
+import { hiddenGlobals } from "../global-names.ts";
+import type { WorkerScope } from "./scope.ts";
+
+type Share = (name: string, get: () => unknown, set: (value: unknown) => void, isVar: boolean) => void;
+
+interface Compiled {
+  readonly bind: (names: object, share: Share) => () => unknown;
+  readonly assigned: ReadonlySet<string>;
+}
+
+/** By the type, the file and the text. A page may write new code in every run, so only so many are kept. */
+const known = new Map<string, Compiled>();
+const maxKnown = 200;
+
+function namesIn(pattern: Pattern | null): string[] {
+  switch (pattern?.type) {
+    case "Identifier":
+      return [pattern.name];
+    case "ObjectPattern":
+      return pattern.properties.flatMap((one) => namesIn(one.type === "Property" ? one.value : one));
+    case "ArrayPattern":
+      return pattern.elements.flatMap(namesIn);
+    case "RestElement":
+      return namesIn(pattern.argument);
+    case "AssignmentPattern":
+      return namesIn(pattern.left);
+    default:
+      return [];
+  }
+}
+
+/** The global names that a script declares, each with whether it is a `var`. */
+function declarationsOf(program: Program): Map<string, boolean> {
+  const declared = new Map<string, boolean>();
+  recursive(program, undefined, {
+    Function() {},
+    Class() {},
+    VariableDeclaration(node) {
+      if (node.kind !== "var" && !program.body.includes(node)) return;
+      for (const name of node.declarations.flatMap(({ id }) => namesIn(id))) declared.set(name, node.kind === "var");
+    },
+  });
+  for (const node of program.body)
+    if (node.type === "FunctionDeclaration" || node.type === "ClassDeclaration") declared.set(node.id.name, false);
+  return declared;
+}
+
+/** @throws SyntaxError */
+function compile(text: string, file: string, isModule: boolean): Compiled {
+  const program = parse(text, { ecmaVersion: "latest", sourceType: isModule ? "module" : "script" });
+  const isStrict = isModule || program.body.some((node) => "directive" in node && node.directive === "use strict");
+  const assigned = new Set<string>();
+  if (!isStrict)
+    simple(program, { AssignmentExpression: ({ left }) => void (left.type === "Identifier" && assigned.add(left.name)) });
+  const shares = [...(isModule ? [] : declarationsOf(program))].map(
+    ([name, isVar]) => `__share("${name}", () => ${name}, (__value) => { ${name} = __value; }, ${isVar});`,
+  );
+  const head = `with (__names) return ${isModule ? "async " : ""}function () { ${isStrict ? '"use strict";' : ""} ${shares.join(" ")}`;
+  noteSource(file, text, undefined);
+  const code = `${head}\n${text.replace(/^#!/, "//")}\n};`;
+  return {
+    bind: compileFunction(code, ["__names", "__share"], { filename: file, lineOffset: -1 }) as Compiled["bind"],
+    assigned,
+  };
+}
+
+/** `file`: its name in stack traces. */
+export function runPlainScript({ load, global }: WorkerScope, text: string, file: string, type: "classic" | "module"): unknown {
+  if (type === "module" && moduleSyntax.test(text))
+    endRun(load.app, "a worker's script from a blob or a data URL has `import` or `export`; put the script into a file");
+  const key = [type, file, text].join("\0");
+  const compiled = known.get(key) ?? outsideProcess(() => compile(text, file, type === "module"));
+  if (known.size < maxKnown) known.set(key, compiled);
+  const { published } = load.app;
+  const isOwn = (name: string): boolean => Object.hasOwn(global, name) || name in Object.getPrototypeOf(global);
+  const names = new Proxy(global, {
+    has: (_, name) =>
+      typeof name === "string" &&
+      (isOwn(name) || compiled.assigned.has(name) || published.has(name) || name === "global" || hiddenGlobals.includes(name)),
+    // A function that is called by its bare name gets `names` as its receiver, which the functions of the browser refuse.
+    get(_, name) {
+      const value: unknown = Reflect.get(global, name);
+      return typeof value === "function" && checksReceiver.has(name) ? value.bind(global) : value;
+    },
+    set: (_, name, value) => Reflect.set(global, name, value),
+  });
+  const share: Share = (name, get, set, isVar) => {
+    if (isVar && isOwn(name)) set(Reflect.get(global, name));
+    Object.defineProperty(global, name, { get, set, configurable: true, enumerable: true });
+  };
+  return compiled.bind(names, share).call(type === "module" ? undefined : global);
+}
+
+const checksReceiver: ReadonlySet<PropertyKey> = new Set([
+  ...["fetch", "setTimeout", "setInterval", "clearTimeout", "clearInterval"],
+  ...["requestAnimationFrame", "cancelAnimationFrame"],
+]);

@@ -1,0 +1,59 @@
+/** The global object of a worker. It has what every scope has, and nothing that belongs to a document. */
+
+import { defineHandlers } from "../../nodejs/events.ts";
+import type { Runtime } from "../../nodejs/modules/loader.ts";
+import { dispatch, PageTarget } from "../apis/events.ts";
+import type { ScriptHost } from "../bundle/run.ts";
+import { defineErrorHandler, openScope } from "../global-scope.ts";
+import type { MissingApis } from "../missing-apis.ts";
+import { handleErrors } from "../page-errors.ts";
+import type { WorkerLoad } from "./load.ts";
+import { importScript } from "./scripts.ts";
+import type { WorkerOptions } from "./thread.ts";
+
+export interface WorkerScope {
+  readonly load: WorkerLoad;
+  readonly global: PageTarget;
+  readonly missing: MissingApis;
+  readonly scriptHost: ScriptHost;
+}
+
+const classNames = {
+  dedicated: "DedicatedWorkerGlobalScope",
+  shared: "SharedWorkerGlobalScope",
+  service: "ServiceWorkerGlobalScope",
+} as const;
+
+class WorkerGlobalScope extends PageTarget {}
+defineHandlers(WorkerGlobalScope, ["offline", "online", "unhandledrejection"]);
+defineErrorHandler(WorkerGlobalScope);
+
+function createLocation(url: URL): object {
+  const { href, origin, protocol, host, hostname, port, pathname, search, hash } = url;
+  return Object.freeze({ href, origin, protocol, host, hostname, port, pathname, search, hash, toString: () => href });
+}
+
+/** `node`: the runtime of the process as a Node.js program. */
+export function openWorkerScope(load: WorkerLoad, node: Runtime, options: WorkerOptions): WorkerScope {
+  const className = classNames[options.kind];
+  const OwnScope = Object.defineProperty(class extends WorkerGlobalScope {}, "name", { value: className });
+  Object.defineProperty(OwnScope.prototype, Symbol.toStringTag, { value: className });
+  defineHandlers(OwnScope, options.events);
+  const target = new OwnScope();
+  const { global, missing, scriptHost } = openScope(load, node, target);
+  const scope = { load, global, missing, scriptHost };
+  Object.assign(target, { WorkerGlobalScope, [className]: OwnScope, location: createLocation(options.url) });
+  // Through the global object, any name becomes a variable.
+  Object.assign(global, options.globals(scope), {
+    importScripts(...urls: unknown[]): void {
+      if (options.type === "module")
+        throw new TypeError(
+          "Failed to execute 'importScripts' on 'WorkerGlobalScope': Module scripts don't support importScripts().",
+        );
+      for (const url of urls) importScript(scope, options.script, new URL(String(url), load.url));
+    },
+  });
+  handleErrors(load, global, missing, options.forwardError);
+  load.onNetwork.push(() => load.app.act(() => dispatch(load, global, new Event(load.isOnline ? "online" : "offline"))));
+  return scope;
+}

@@ -1,0 +1,74 @@
+/** Finds the script behind the URL of a worker: among those that were bundled with its page, in a blob, or in the URL itself. */
+
+import { resolveObjectURL } from "node:buffer";
+import { createHash } from "node:crypto";
+import { endRun } from "../../nodejs/builtins/refused.ts";
+import type { PackedProgram, PackedWorker } from "../../nodejs/modules/bundle.ts";
+import { Code } from "../../nodejs/modules/code.ts";
+import { runBundle } from "../bundle/run.ts";
+import type { PageLoad } from "../page-load.ts";
+import { runPlainScript } from "./plain-script.ts";
+import type { WorkerScope } from "./scope.ts";
+
+/** By the path of a URL. */
+export type WorkerScripts = NonNullable<PackedProgram["workers"]>;
+
+type Run = (scope: WorkerScope, type: "classic" | "module") => unknown;
+
+export interface WorkerScript {
+  /** It differs for different code. */
+  readonly hash: string;
+  /** The page that has named the script, in the version that it had. Its workers and files are those of the script. */
+  readonly site: Code;
+  /** Call it in the worker. */
+  load(load: PageLoad): Run | Promise<Run>;
+}
+
+/** A thread compiles each bundle once. */
+const compiled = new WeakMap<PackedProgram, Code>();
+
+function runnerOf(packed: PackedWorker, load: PageLoad): Run {
+  if ("error" in packed) endRun(load.app, packed.error);
+  if ("text" in packed) return (scope, type) => runPlainScript(scope, packed.text, packed.file, type);
+  if (!compiled.has(packed.program)) compiled.set(packed.program, new Code(packed.program, []));
+  return (scope) => runBundle(compiled.get(packed.program)!, scope.scriptHost);
+}
+
+function textOfData({ href }: URL): string {
+  const comma = href.indexOf(",");
+  const body = decodeURIComponent(href.slice(comma + 1));
+  return href.slice(0, comma).endsWith(";base64") ? Buffer.from(body, "base64").toString() : body;
+}
+
+function lookUp(load: PageLoad, site: Code, url: URL): PackedWorker {
+  if (url.protocol === "data:") {
+    const text = textOfData(url);
+    return { text, file: "data-url.js", hash: createHash("sha256").update(text).digest("hex") };
+  }
+  const packed = url.origin === load.url.origin ? site.packed.workers?.[url.pathname] : undefined;
+  const advice = 'write new URL("./worker.js", import.meta.url), or the whole path of a file in the folder public';
+  const name = url.protocol === "blob:" ? "a blob" : url.href;
+  return packed ?? endRun(load.app, `a worker needs the script ${name}, which is not among the page's files; ${advice}`);
+}
+
+/** Ends the run without a verdict if there is no such script, since a real server may have it. */
+export function findScript(from: PageLoad, url: URL): WorkerScript {
+  const site = from.site!;
+  // The page may revoke the URL as soon as it has made the worker.
+  const blob = url.protocol === "blob:" ? resolveObjectURL(url.href) : undefined;
+  if (blob !== undefined) {
+    const load = async (): Promise<Run> => {
+      const text = await blob.text();
+      return (scope, type) => runPlainScript(scope, text, "blob-url.js", type);
+    };
+    return { hash: url.href, site, load };
+  }
+  const packed = lookUp(from, site, url);
+  const run = runnerOf(packed, from);
+  return { hash: packed.hash, site, load: () => run };
+}
+
+/** One argument of `importScripts`. */
+export function importScript(scope: WorkerScope, { site }: WorkerScript, url: URL): void {
+  runnerOf(lookUp(scope.load, site, url), scope.load)(scope, "classic");
+}

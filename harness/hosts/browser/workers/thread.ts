@@ -1,0 +1,110 @@
+/**
+ * One life of a worker of any kind, from its start to its end.
+ *
+ * A worker is a process of its own, with its own globals, tasks and sockets. It runs on the machine of the tab that has started it, as it shares
+ * that tab's renderer in Chromium. It does not depend on that tab's page: whoever starts it decides when it ends. Only a power cut of the
+ * machine and the end of the whole browser end every worker.
+ *
+ * Any tab may start a worker, post to it or end it. All that needs the worker's machine waits for a handler of that machine.
+ */
+
+import type { ProcessHost } from "../../machine/process.ts";
+import type { PageLoad } from "../page-load.ts";
+import type { Profile, TabSlot } from "../profile.ts";
+import type { WorkerEnding, WorkerIdentity, WorkerKind } from "../tab.ts";
+import type { WorkerProcess } from "./process.ts";
+import type { WorkerScope } from "./scope.ts";
+import type { WorkerScript } from "./scripts.ts";
+import type { Resident } from "./threads.ts";
+
+export interface WorkerOptions {
+  readonly kind: WorkerKind;
+  readonly url: URL;
+  readonly name: string;
+  readonly type: "classic" | "module";
+  readonly script: WorkerScript;
+  /** The events of its global object that have an attribute such as `onmessage`. */
+  readonly events: readonly string[];
+  /** The globals that only this kind has. Called in the worker, before its script. */
+  globals(scope: WorkerScope): Record<string, unknown>;
+  /** Called in the worker after the synchronous part of its script. */
+  onEvaluated?(failure: { readonly error: unknown } | undefined): void;
+  /** Gets an error that the worker has not handled, and calls `report` unless another scope handles it. */
+  forwardError?(init: Readonly<Record<string, unknown>>, report: () => void): void;
+}
+
+function labelOf({ kind, url, name }: WorkerOptions): string {
+  const file = url.protocol.startsWith("http") ? url.pathname.split("/").at(-1)! : "";
+  return [kind === "dedicated" ? "" : kind, "worker", file || name].filter((word) => word !== "").join(" ");
+}
+
+export class WorkerThread implements Resident, WorkerIdentity {
+  readonly kind: WorkerKind;
+  readonly label: string;
+  readonly options: WorkerOptions;
+  /** The page or worker that has started it, which may have ended. */
+  readonly from: PageLoad;
+  /** The tab on whose machine it runs. */
+  readonly slot: TabSlot;
+  readonly onEnd: ((how: WorkerEnding) => void)[] = [];
+  /** Set while its script runs, and from then on. */
+  scope: WorkerScope | undefined;
+  isAlive = true;
+  private readonly profile: Profile;
+  private process: WorkerProcess | undefined;
+  /** What has been posted before its script has run. Undefined afterwards. */
+  private early: (() => void)[] | undefined = [];
+
+  constructor(from: PageLoad, options: WorkerOptions) {
+    this.kind = options.kind;
+    this.label = labelOf(options);
+    this.options = options;
+    this.from = from;
+    this.profile = from.profile;
+    this.slot = [from.slot, ...from.profile.slots].find(({ threads }) => threads.machine !== undefined) ?? from.slot;
+    this.profile.workers.add(this);
+    this.slot.threads.residents.add(this);
+    this.slot.threads.wake();
+  }
+
+  get nextMs(): number | undefined {
+    return this.process?.nextMs;
+  }
+
+  /** Runs `work` as a task of the worker, after its script and after all that was posted before. It is dropped if the worker ends first. */
+  post(work: (scope: WorkerScope) => void, delayMs = 0): void {
+    const send = (): void => this.scope!.load.post("message", () => work(this.scope!), delayMs);
+    if (this.early === undefined) send();
+    else this.early.push(send);
+  }
+
+  /** Its script has run. */
+  open(): void {
+    const { early = [] } = this;
+    this.early = undefined;
+    for (const send of early) send();
+  }
+
+  /** It runs no more code, and releases its locks, transactions and sockets. */
+  end(how: WorkerEnding): void {
+    if (!this.isAlive) return;
+    this.isAlive = false;
+    this.profile.workers.delete(this);
+    this.slot.threads.residents.delete(this);
+    this.process?.end(how);
+    for (const listener of this.onEnd.splice(0)) listener(how);
+  }
+
+  refresh(): void {
+    this.process?.load.refresh();
+  }
+
+  emptyInbox(machine: ProcessHost): void {
+    this.process ??= this.from.run.launchWorker(machine, this);
+    this.process.load.emptyInbox();
+  }
+
+  runDue(): boolean {
+    return this.process?.runDue() === true;
+  }
+}

@@ -1,0 +1,105 @@
+import { expect, test } from "vitest";
+import { runPage, runPages } from "../testing/pages.ts";
+
+const start = (file: string, options = '{ type: "module" }'): string =>
+  `new Worker(new URL("./${file}", import.meta.url), ${options})`;
+const factsOf = ({ run }: Awaited<ReturnType<typeof runPage>>): string[] =>
+  run.trace.flatMap((record) =>
+    record.kind === "fact" && record.page?.worker !== undefined ? [`${record.page.worker} ${record.page.text}`] : [],
+  );
+
+test("a worker has globals of its own, and none of a document", async () => {
+  const { lines } = await runPage({
+    page: `globalThis.ofPage = 1; const worker = ${start("worker.ts")};
+      worker.onmessage = ({ data }) => console.log(data, typeof ofWorker, typeof importScripts); worker.postMessage("a");`,
+    files: {
+      "worker.ts": `import { twice } from "./twice.js"; (self as any).ofWorker = 2;
+        onmessage = ({ data }) => postMessage([twice(data), ofWorker, typeof ofPage, typeof document, typeof localStorage, typeof window].join());`,
+      "twice.js": "export const twice = (text) => text + text;",
+    },
+  });
+  expect(lines("tab1")).toEqual(["aa,2,undefined,undefined,undefined,undefined undefined undefined"]);
+});
+
+test("?worker, ?sharedworker, a file in public and importScripts are found", async () => {
+  const { lines } = await runPage({
+    page: `import Own from "./own.js?worker"; import Shared from "./shared.js?sharedworker";
+      for (const port of [new Own({ name: "n" }), new Shared().port, new Worker("/classic.js")]) port.onmessage = ({ data }) => console.log(data);`,
+    files: {
+      "own.js": 'postMessage("own " + self.name); export {};',
+      "shared.js": 'onconnect = ({ ports }) => ports[0].postMessage("shared");',
+      "public/classic.js":
+        'var base = 1; importScripts("lib.js"); setTimeout(() => postMessage("classic " + add(2) + limit + self.base));',
+      "public/lib.js": "const limit = 7; function add(n) { return base++ + n; }",
+    },
+  });
+  expect(lines("tab1").sort()).toEqual(["classic 372", "own n", "shared"]);
+});
+
+test("an uncaught error of a worker names its source line", async () => {
+  const { run } = await runPage({
+    page: `${start("worker.ts")};`,
+    files: { "worker.ts": "type Unused = 1;\n\nsetTimeout(() => (undefined as any).field);" },
+  });
+  const errors = run.trace.flatMap((record) => (record.kind === "fact" && record.name === "uncaught-error" ? [record.page] : []));
+  expect(errors).toMatchObject([{ worker: "worker worker.ts", line: expect.stringMatching(/worker\.ts:3$/) }]);
+});
+
+test("the seed decides how the tasks of two workers interleave", async () => {
+  const results = await runPages({
+    page: `for (const name of "ab") ${start("worker.js", "{ name }")}.onmessage = ({ data }) => console.log(data);`,
+    files: { "worker.js": "postMessage(name);" },
+    seeds: 8,
+  });
+  expect(new Set(results.map(({ lines }) => lines("tab1").join("")))).toEqual(new Set(["ab", "ba"]));
+});
+
+const counting = {
+  page: `const { port } = new SharedWorker(new URL("./shared.js", import.meta.url));
+    port.onmessage = ({ data }) => console.log(data); setTimeout(() => port.postMessage(0), 1500);`,
+  files: {
+    "shared.js": `let echoes = 0; const socket = new WebSocket("ws://server:3000/");
+      onconnect = ({ ports: [port] }) => { port.onmessage = () => fetch("http://server:3000/").then((r) => r.text()).then((text) => port.postMessage(text + " " + socket.readyState)); };`,
+  },
+  server: `import { createServer } from "node:http"; import { createHash } from "node:crypto"; let sockets = 0;
+    createServer((_, response) => response.end("sockets " + sockets)).on("upgrade", ({ headers }, socket) => {
+      const accept = createHash("sha1").update(headers["sec-websocket-key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").digest("base64");
+      sockets++; socket.on("error", () => {}).on("end", () => console.log("closed")).resume();
+      socket.write("HTTP/1.1 101 OK\\r\\nUpgrade: websocket\\r\\nConnection: Upgrade\\r\\nSec-WebSocket-Accept: " + accept + "\\r\\n\\r\\n");
+    }).listen(3000);`,
+  role: { tabs: 2, url: "http://server:3000/" },
+};
+
+test.each([
+  "close",
+  "kill",
+  "terminate",
+])("a shared worker and its socket outlive the tab that has started it: %s", async (word) => {
+  for (const [gone, other] of [
+    ["tab1", "tab2"],
+    ["tab2", "tab1"],
+  ] as const) {
+    const { lines } = await runPage({ ...counting, faults: [{ [word]: gone, at: "500ms", for: "2s" }] });
+    expect([lines(other)[0], lines("server")]).toEqual(["sockets 1 1", []]);
+  }
+});
+
+test("a shared worker ends with its last tab, and closes its socket", async () => {
+  const faults = [
+    { close: "tab1", at: "300ms", for: "2s" },
+    { close: "tab2", at: "600ms", for: "200ms" },
+  ];
+  const result = await runPage({ ...counting, faults });
+  expect([result.lines("tab2")[0], result.lines("server")]).toEqual(["sockets 2 1", ["closed"]]);
+  expect(factsOf(result)).toEqual(
+    ["starts", "ends, since no page uses it any more", "starts"].map((text) => `shared worker shared.js ${text}`),
+  );
+});
+
+test.each([
+  ["Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);", /needs Atomics\.wait \(.*worker\.js:1\)/],
+  ['importScripts("https://cdn.example/a.js");', /needs the script https:\/\/cdn\.example\/a\.js/],
+  ['import "not-installed";', /could not resolve "not-installed"/],
+])("a run ends without a verdict for %s", async (script, message) => {
+  await expect(runPage({ page: `${start("worker.js", "{}")};`, files: { "worker.js": script } })).rejects.toThrow(message);
+});
