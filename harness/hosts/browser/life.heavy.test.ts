@@ -204,12 +204,12 @@ describe("errors", () => {
   });
 
   it.each([
-    ['new SharedWorker("w.js")', "SharedWorker"],
-    ['new self.Worker("w.js")', "Worker"],
+    ['new SpeechSynthesisUtterance()', "SpeechSynthesisUtterance"],
+    ['new self.AudioContext()', "AudioContext"],
     ["const { DOMParser: X } = globalThis; new X()", "DOMParser"],
     ['navigator.serviceWorker\n.register("w.js")', "navigator.serviceWorker"],
     ['setTimeout(() => document.body.append("x"), 500)', "document.body"],
-    ['try { new Worker("w.js"); } catch (cause) { throw new Error("no engine", { cause }); }', "Worker"],
+    ['try { new AudioContext(); } catch (cause) { throw new Error("no engine", { cause }); }', "AudioContext"],
   ])("give no verdict for %s", async (page, api) => {
     const { run } = await runPage({ page });
     expect(run.verdict).toBe("unknown");
@@ -224,7 +224,7 @@ describe("errors", () => {
   });
 
   it.each([
-    'new Worker("w.js")',
+    'new AudioContext()',
     'new MouseEvent("click")',
     "new PerformanceObserver(() => {})",
     "document.domain.length",
@@ -240,8 +240,8 @@ describe("errors", () => {
       "unknown",
       { code: "unsupported-api", place: expect.stringMatching(/:1$/) },
     ],
-    ["const W = self.Worker; try { new W(); } catch {}", "valid", { code: "absent-feature", item: "Worker" }],
-    ['if (typeof Worker === "function") new Worker("w.js");', "valid", { code: "absent-feature", item: "Worker" }],
+    ["const W = self.AudioContext; try { new W(); } catch {}", "valid", { code: "absent-feature", item: "AudioContext" }],
+    ['if (typeof AudioContext === "function") new AudioContext();', "valid", { code: "absent-feature", item: "AudioContext" }],
   ])("are observed in %s", async (page, verdict, observation) => {
     expect((await runPage({ page })).run).toMatchObject({ verdict, observations: [observation] });
   });
