@@ -35,6 +35,7 @@ import { rollingRestart } from "./rolling-restart.ts";
 import { badResponse } from "./servers/bad-response.ts";
 import { delayThread } from "./servers/delay-thread.ts";
 import { failOver } from "./servers/fail-over.ts";
+import { alsoOfWorkers } from "./servers/workers.ts";
 import { kill } from "./servers/kill.ts";
 import { lateStart } from "./servers/late-start.ts";
 import { powerCut } from "./servers/power-cut.ts";
@@ -77,7 +78,10 @@ export const faults: readonly Fault[] = [
   hide,
   hold,
   jam,
-  kill,
+  alsoOfWorkers(kill, (worker) => {
+    worker.end("kill");
+    return () => {};
+  }),
   lateStart,
   loss,
   lostSync,
@@ -85,7 +89,7 @@ export const faults: readonly Fault[] = [
   oldDisk,
   operate,
   partition,
-  pause,
+  alsoOfWorkers(pause, (worker) => worker.pause()),
   powerCut,
   readError,
   reboot,

@@ -62,6 +62,7 @@ export const packageSets = {
   frameworks: fromNpm("dev/testing/fixtures/frameworks"),
   jsdom: fromNpm("dev/testing/fixtures/packages/jsdom"),
   latestTabs: fromNpm("dev/testing/fixtures/packages/tabs/latest", ...requiredOnly),
+  workerTabs: fromNpm("dev/testing/fixtures/packages/tabs/workers", ...requiredOnly),
   learning: fromNpm("web/learner/testing", ...requiredOnly),
   libraries: fromNpm("dev/testing/fixtures/packages/libraries", ...requiredOnly),
   liveDrivers: fromNpm("hosts/live/databases/testing", "--omit=optional"),

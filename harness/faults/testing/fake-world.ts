@@ -76,6 +76,7 @@ export class FakeWorld implements FaultTarget {
     setOffline: (id, node, isOffline) => this.note(isOffline ? "go offline" : "go online", id, node),
     close: (node) => void this.calls.push(`close ${node}`),
     strike: () => {},
+    latestWorker: () => undefined,
   };
   readonly stubs: FaultTarget["stubs"] = {
     set: (id, node, rule) => this.note(rule === undefined ? "respond well" : "respond badly", id, node),

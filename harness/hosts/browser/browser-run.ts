@@ -7,8 +7,8 @@ import type { BrowserStrike, Browsers } from "../../sim/model/pages.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import { type BrowserCrash, writeBackUs } from "./disk.ts";
 import { watchMissingGlobals } from "./missing-apis.ts";
-import { type Neighbour, Profile, type TabSlot } from "./profile.ts";
-import type { TabEnding } from "./tab.ts";
+import { type Neighbour, Profile, type RunningWorker, type TabSlot } from "./profile.ts";
+import type { TabEnding, WorkerKind } from "./tab.ts";
 import { WorkerProcess } from "./workers/process.ts";
 import type { WorkerThread } from "./workers/thread.ts";
 
@@ -101,6 +101,12 @@ export class BrowserRun implements Browsers {
       const load = this.tabs.get(node)?.slot.load;
       if (load !== undefined && this.tabsBeside(node).every((tab) => nodes.includes(tab))) load.strike = how;
     }
+  }
+
+  latestWorker(kind: WorkerKind): RunningWorker | undefined {
+    const all = [...new Set([...this.tabs.values()].flatMap(({ profile }) => [...profile.workers]))];
+    const started = all.filter((worker) => worker.kind === kind && worker.activeAtUs !== undefined);
+    return started.sort((a, b) => a.activeAtUs! - b.activeAtUs!).at(-1);
   }
 
   /** A page has ended, and has released what it held. If it was the last of its profile, its browser may have ended with it. */

@@ -1,7 +1,7 @@
 /** A browser's profile: what its tabs share, and what outlives each load of a page. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { BrowserStrike } from "../../sim/model/pages.ts";
+import type { BrowserStrike, TargetWorker } from "../../sim/model/pages.ts";
 import { type BrowserCrash, type Loss, ProfileDisk } from "./disk.ts";
 import { CookieStore } from "./network/cookies.ts";
 import type { Tab, TabEnding, WorkerEnding, WorkerIdentity } from "./tab.ts";
@@ -24,7 +24,9 @@ export interface Neighbour extends Tab {
 }
 
 /** A worker that runs, as its profile and the faults see it. */
-export interface RunningWorker extends WorkerIdentity {
+export interface RunningWorker extends WorkerIdentity, TargetWorker {
+  /** When it last stated a fact, in µs of the run. Undefined until it has started. */
+  readonly activeAtUs: number | undefined;
   /** The tab on whose machine it runs. */
   readonly slot: TabSlot;
   /** Lets it notice that the network has gone or returned. */

@@ -260,9 +260,9 @@ export interface FaultBand {
 
 export interface Lane {
   readonly id: string;
-  readonly kind: "server" | "spare" | "client" | "storage";
+  readonly kind: "server" | "spare" | "client" | "storage" | "worker";
   readonly role: string;
-  /** For a tab of a browser, and for the storage of its profile. */
+  /** For a tab of a browser, and for the workers and the storage of its profile. */
   readonly profile?: string;
 }
 

@@ -240,7 +240,7 @@ function diagram(
   const faultsEndUs = run.violation?.data?.["faultsEndUs"];
   return {
     ...(typeof faultsEndUs === "number" && { faultsEndUs }),
-    lanes: withProfileLanes(lanesOf(scenario, trace), profiles),
+    lanes: withProfileLanes(lanesOf(scenario, trace), trace),
     trace: packed,
     states,
     left: trace.length - drawn.length,

@@ -16,6 +16,17 @@ export interface Browsers {
   close(node: NodeId): void;
   /** A fault is about to end these nodes without warning. A profile whose tabs are all among them loses its browser. */
   strike(nodes: readonly NodeId[], how: BrowserStrike): void;
+  /** Of the running workers of this kind, the one that has stated a fact last. */
+  latestWorker(kind: (typeof workerTargets)[keyof typeof workerTargets]): TargetWorker | undefined;
+}
+
+/** The kinds of workers, by the words that name them as targets of faults. */
+export const workerTargets = { worker: "dedicated", "shared-worker": "shared", "service-worker": "service" } as const;
+
+export interface TargetWorker {
+  end(how: "kill"): void;
+  /** It runs no task until the returned function is called. */
+  pause(): () => void;
 }
 
 export interface BrowserStrike {
@@ -41,6 +52,7 @@ export type PageFact =
   | "channel-post"
   | "channel-miss"
   | "worker-start"
+  | "worker-pause"
   | "worker-end"
   | "uncaught-error";
 

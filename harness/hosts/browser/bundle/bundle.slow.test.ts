@@ -144,7 +144,6 @@ it.each([
   ['import { b } from "./a.js"; b();', /page\.js:1:10: this cannot be bundled: no matching export in "a\.js" for import "b"/],
   ['\nimport "./absent.js";', /page\.js:2:8: this cannot be bundled: could not resolve "\.\/absent\.js"/],
   ['import "https://cdn.test/a.js";', /page\.js:1:8: .*could not resolve "https:/],
-  ['import Own from "./a.js?worker"; new Own();', /page\.js:1:17: .*has no workers/],
   ["import.meta.glob(name);", /page\.js: .*expected literals as arguments, found import\.meta\.glob\(name\)/],
 ])("refuses %s", async (page, message) => {
   await expect(linesOf(page, { "a.js": "export const a = 1;" })).rejects.toThrow(message);

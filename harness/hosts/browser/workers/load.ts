@@ -14,8 +14,12 @@ const endings: Readonly<Record<WorkerEnding, string>> = {
 };
 
 export class WorkerLoad extends PageLoad {
+  /** When it last stated a fact, in µs of the run. */
+  activeAtUs: number | undefined;
+
   /** A worker may end in a handler of another machine, so its last facts wait for its own. */
   protected override record(fact: PageFact, event: PageEvent | undefined, data?: object): void {
+    this.activeAtUs = this.nowUs;
     if (this.isAlive) super.record(fact, event, data);
     else this.slot.threads.defer(() => super.record(fact, event, data));
   }

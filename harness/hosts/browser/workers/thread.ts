@@ -51,6 +51,7 @@ export class WorkerThread implements Resident, WorkerIdentity {
   scope: WorkerScope | undefined;
   isAlive = true;
   private readonly profile: Profile;
+  private pauses = 0;
   private process: WorkerProcess | undefined;
   /** What has been posted before its script has run. Undefined afterwards. */
   private early: (() => void)[] | undefined = [];
@@ -68,7 +69,19 @@ export class WorkerThread implements Resident, WorkerIdentity {
   }
 
   get nextMs(): number | undefined {
-    return this.process?.nextMs;
+    return this.pauses > 0 ? undefined : this.process?.nextMs;
+  }
+
+  get activeAtUs(): number | undefined {
+    return this.process?.load.activeAtUs;
+  }
+
+  pause(): () => void {
+    const { threads } = this.slot;
+    const note = (text: string): void =>
+      threads.defer(() => this.isAlive && this.process?.load.state("worker-pause", () => ({ text })));
+    if (this.pauses++ === 0) note("is paused");
+    return () => --this.pauses === 0 && note("continues");
   }
 
   /** Runs `work` as a task of the worker, after its script and after all that was posted before. It is dropped if the worker ends first. */
@@ -105,6 +118,6 @@ export class WorkerThread implements Resident, WorkerIdentity {
   }
 
   runDue(): boolean {
-    return this.process?.runDue() === true;
+    return this.pauses === 0 && this.process?.runDue() === true;
   }
 }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { asDrawn, withProfileLanes } from "../../../report/servers/html/profiles.ts";
 import { runPage, runPages } from "../testing/pages.ts";
 
 const start = (file: string, options = '{ type: "module" }'): string =>
@@ -18,7 +19,7 @@ test("a worker has globals of its own, and none of a document", async () => {
       "twice.js": "export const twice = (text) => text + text;",
     },
   });
-  expect(lines("tab1")).toEqual(["aa,2,undefined,undefined,undefined,undefined undefined undefined"]);
+  expect(lines("tab")).toEqual(["aa,2,undefined,undefined,undefined,undefined undefined undefined"]);
 });
 
 test("?worker, ?sharedworker, a file in public and importScripts are found", async () => {
@@ -33,7 +34,7 @@ test("?worker, ?sharedworker, a file in public and importScripts are found", asy
       "public/lib.js": "const limit = 7; function add(n) { return base++ + n; }",
     },
   });
-  expect(lines("tab1").sort()).toEqual(["classic 372", "own n", "shared"]);
+  expect(lines("tab").sort()).toEqual(["classic 372", "own n", "shared"]);
 });
 
 test("an uncaught error of a worker names its source line", async () => {
@@ -51,7 +52,7 @@ test("the seed decides how the tasks of two workers interleave", async () => {
     files: { "worker.js": "postMessage(name);" },
     seeds: 8,
   });
-  expect(new Set(results.map(({ lines }) => lines("tab1").join("")))).toEqual(new Set(["ab", "ba"]));
+  expect(new Set(results.map(({ lines }) => lines("tab").join("")))).toEqual(new Set(["ab", "ba"]));
 });
 
 const counting = {
@@ -101,5 +102,35 @@ test.each([
   ['importScripts("https://cdn.example/a.js");', /needs the script https:\/\/cdn\.example\/a\.js/],
   ['import "not-installed";', /could not resolve "not-installed"/],
 ])("a run ends without a verdict for %s", async (script, message) => {
-  await expect(runPage({ page: `${start("worker.js", "{}")};`, files: { "worker.js": script } })).rejects.toThrow(message);
+  const { run } = await runPage({ page: `${start("worker.js", "{}")};`, files: { "worker.js": script } });
+  expect(run).toMatchObject({ verdict: "unknown", unknown: expect.stringMatching(message) });
+});
+
+const writing = {
+  page: `${start("worker.js")}.onmessage = ({ data }) => console.log(data); setTimeout(() => console.log("page"), 500);`,
+  files: {
+    "worker.js": `const request = indexedDB.open("db"); request.onupgradeneeded = () => request.result.createObjectStore("s");
+      const put = (n) => { const writing = request.result.transaction("s", "readwrite"); writing.objectStore("s").put(n, n);
+        writing.oncomplete = () => { postMessage(n); if (n < 3) put(n + 1); }; };
+      request.onsuccess = () => put(1);`,
+  },
+};
+// The first commit is that of the upgrade.
+const atThirdCommit = { when: { fact: "storage-commit", nth: 3 }, for: "1s" };
+
+test.each([
+  ["kill", ["1", "page"]],
+  ["pause", ["1", "page", "2", "3"]],
+])("%s hits only the worker, between a commit and its event", async (word, expected) => {
+  const { lines } = await runPage({ ...writing, faults: [{ [word]: "worker", ...atThirdCommit }] });
+  expect(lines("tab")).toEqual(expected);
+});
+
+test("a worker has a lane, and its commits are on that of the storage", async () => {
+  const { trace } = (await runPage(writing)).run;
+  const lanes = withProfileLanes([{ id: "tab", kind: "server", role: "tab" }], trace);
+  expect(lanes.map(({ id }) => id)).toEqual(["tab", "tab's worker worker.js", "profile1"]);
+  const drawn = trace.map(asDrawn).flatMap((record) => (record.kind === "fact" ? `${record.node}: ${record.name}` : []));
+  expect(drawn).toContain("tab's worker worker.js: starts");
+  expect(drawn).toContainEqual(expect.stringMatching(/^profile1: tab's worker worker\.js writes s/));
 });

@@ -34,7 +34,7 @@ export function NodesTable({ session }: Props): JSX.Element {
   const { record, atUs = 0 } = session.selection;
   const cursor = cursorOf(session);
   const nodes = useMemo(() => {
-    const servers = view.lanes.filter(({ kind }) => kind !== "client" && kind !== "storage").map(({ id }) => id);
+    const servers = view.lanes.filter(({ kind }) => kind === "server" || kind === "spare").map(({ id }) => id);
     return nodesAt(servers, states, view.records, cursor);
   }, [cursor]);
   const names = [...new Set(nodes.flatMap(({ fields }) => fields.map(({ name }) => name)))];

@@ -1,9 +1,9 @@
-/** Arranges the diagram of a run with pages: the tabs of each profile together, and below them a lane for its storage. */
+/** Arranges the diagram of a run with pages: the tabs of each profile together, and below them lanes for its workers and its storage. */
 
 import type { PageFact, pageMoments } from "../../../sim/model/pages.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { Lane } from "../../html/model.ts";
-import { isTabFact } from "../cause/apps/pages.ts";
+import { actorOf, isTabFact } from "../cause/apps/pages.ts";
 
 /** By tab. It is empty without pages. */
 export function profilesIn(trace: readonly TraceRecord[]): ReadonlyMap<string, string> {
@@ -11,13 +11,17 @@ export function profilesIn(trace: readonly TraceRecord[]): ReadonlyMap<string, s
 }
 
 /** Each profile takes the place of its first tab. Its storage has the profile's name. */
-export function withProfileLanes(lanes: readonly Lane[], profiles: ReadonlyMap<string, string>): Lane[] {
+export function withProfileLanes(lanes: readonly Lane[], trace: readonly TraceRecord[]): Lane[] {
+  const profiles = profilesIn(trace);
+  const ofWorkers = trace.filter(isTabFact).filter(({ page }) => page.worker !== undefined);
+  const workers = new Map(ofWorkers.map((fact) => [actorOf(fact), fact.page.profile]));
   return lanes.flatMap((lane): Lane[] => {
     const profile = profiles.get(lane.id);
     if (profile === undefined) return [lane];
     const tabs = lanes.filter(({ id }) => profiles.get(id) === profile);
     if (lane !== tabs[0]) return [];
-    return [...tabs.map((tab) => ({ ...tab, profile })), { id: profile, kind: "storage", role: "storage", profile }];
+    const own = [...workers.keys()].filter((id) => workers.get(id) === profile).sort();
+    return [...tabs.map((tab) => ({ ...tab, profile })), ...own.map((id): Lane => ({ id, kind: "worker", role: "worker", profile })), { id: profile, kind: "storage", role: "storage", profile }];
   });
 }
 
@@ -38,6 +42,7 @@ export function asDrawn(record: TraceRecord): TraceRecord {
   const { text, line, caller, contents } = page;
   const worded = {
     ...fact,
+    node: actorOf(record),
     name: text,
     data: {},
     ...(line !== undefined && { site: line }),
@@ -46,6 +51,6 @@ export function asDrawn(record: TraceRecord): TraceRecord {
   };
   if (page.stores === undefined) return worded;
   // A label has room only for the beginning.
-  const summary = `${fact.node} ${verbs[fact.name] ?? "writes"} ${page.stores.join(", ") || "its database"}`;
+  const summary = `${worded.node} ${verbs[fact.name] ?? "writes"} ${page.stores.join(", ") || "its database"}`;
   return { ...worded, node: page.profile, name: `${summary}: ${page.text}` };
 }

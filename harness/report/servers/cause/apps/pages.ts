@@ -26,6 +26,11 @@ const longHash = /([0-9a-f]{8})[0-9a-f]{32,}/g;
 
 export const isTabFact = (record: TraceRecord): record is TabFact => record.kind === "fact" && record.page !== undefined;
 
+/** Who has stated the fact. Only a dedicated worker belongs to the tab on whose machine it runs. */
+export function actorOf({ node, page: { worker, profile } }: TabFact): string {
+  return worker === undefined ? node : `${worker.startsWith("worker") ? node : profile}'s ${worker}`;
+}
+
 const named = (facts: readonly TabFact[], ...names: PageFact[]): TabFact[] => facts.filter(({ name }) => names.includes(name));
 
 /** The first of `facts` at this node after a record. */
@@ -74,6 +79,7 @@ function rankFacts(
   const groups = [
     withoutRepeats(named(facts, "uncaught-error")).slice(0, 2),
     named(facts, "storage-loss"),
+    named(facts, "worker-pause", "worker-end").filter(({ data }) => Object(data).how !== "orphan"),
     withoutRepeats(named(facts, "storage-abort")),
     named(ofItem, "storage-commit"),
     beforeStops,
@@ -92,7 +98,9 @@ function rankFacts(
 }
 
 /** `savesItem`: it is the first commit that has the item of the violation. */
-function factStep({ n, atUs, node, name, page }: TabFact, savesItem: boolean): CauseStep {
+function factStep(fact: TabFact, savesItem: boolean): CauseStep {
+  const { n, atUs, name, page } = fact;
+  const node = actorOf(fact);
   const { line, caller, missedBy = [] } = page;
   const missed = missedBy.length === 0 ? "" : `; ${missedBy.join(" and ")} ${missedBy.length === 1 ? "is" : "are"} not listening`;
   const text = cut(visible(page.text).replace(longHash, "$1~"), name === "storage-loss" ? 2 * max.length : max.length);
