@@ -132,7 +132,7 @@ export class PageLoad implements Neighbour {
     return (
       finish(
         mix(
-          mix(mix(hashText(this.worker === undefined ? this.id : `${this.id} ${this.worker.label}`), this.run.seed), atMs),
+          mix(mix(hashText(this.worker === undefined ? this.id : `${this.id} ${this.worker.serial}`), this.run.seed), atMs),
           draws.count,
         ),
       ) / 4_294_967_296

@@ -4,7 +4,7 @@ import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { causeOf } from "../../report/cause/cause.ts";
 import { isTabFact, profilesSentence } from "../../report/servers/cause/apps/pages.ts";
-import { asDrawn, profilesIn, withProfileLanes } from "../../report/servers/html/profiles.ts";
+import { asDrawn, withProfileLanes } from "../../report/servers/html/profiles.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { edits } from "../../workloads/edits/index.ts";
@@ -251,7 +251,7 @@ describe("a report", { tags: "gate" }, () => {
   it("has a lane for the storage of each profile", async () => {
     const { trace } = (await failing()).run;
     const lanes = ["tab1", "server", "tab2"].map((id) => ({ id, kind: "server", role: "" }) as const);
-    expect(withProfileLanes(lanes, profilesIn(trace)).map(({ id }) => id)).toEqual(["tab1", "tab2", "profile1", "server"]);
+    expect(withProfileLanes(lanes, trace).map(({ id }) => id)).toEqual(["tab1", "tab2", "profile1", "server"]);
     const stored = trace.map(asDrawn).filter(({ node }) => node === "profile1");
     expect(stored).toContainEqual(
       expect.objectContaining({ name: expect.stringMatching(/^tab\d fails to write items: a transaction in db is aborted/) }),

@@ -37,6 +37,8 @@ export interface WorkerIdentity {
   readonly kind: WorkerKind;
   /** Its name in stories and facts: "shared worker sync.js". */
   readonly label: string;
+  /** Counts the workers that its machine has had, so that each draws random numbers of its own. */
+  readonly serial: number;
 }
 
 /** One request of a transaction. */

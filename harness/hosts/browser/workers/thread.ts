@@ -41,6 +41,7 @@ function labelOf({ kind, url, name }: WorkerOptions): string {
 export class WorkerThread implements Resident, WorkerIdentity {
   readonly kind: WorkerKind;
   readonly label: string;
+  readonly serial: number;
   readonly options: WorkerOptions;
   /** The page or worker that has started it, which may have ended. */
   readonly from: PageLoad;
@@ -63,6 +64,7 @@ export class WorkerThread implements Resident, WorkerIdentity {
     this.from = from;
     this.profile = from.profile;
     this.slot = [from.slot, ...from.profile.slots].find(({ threads }) => threads.machine !== undefined) ?? from.slot;
+    this.serial = ++this.slot.threads.lastSerial;
     this.profile.workers.add(this);
     this.slot.threads.residents.add(this);
     this.slot.threads.wake();

@@ -25,6 +25,7 @@ export class TabThreads implements Threads {
   readonly residents = new Set<Resident>();
   /** Set when a task has changed what the profile shares, so that the machine's handler must end before the next task. */
   mustYield = false;
+  lastSerial = 0;
   private readonly id: NodeId;
   private readonly wakeMachine: () => void;
   private readonly deferred: (() => void)[] = [];

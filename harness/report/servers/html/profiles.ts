@@ -21,7 +21,11 @@ export function withProfileLanes(lanes: readonly Lane[], trace: readonly TraceRe
     const tabs = lanes.filter(({ id }) => profiles.get(id) === profile);
     if (lane !== tabs[0]) return [];
     const own = [...workers.keys()].filter((id) => workers.get(id) === profile).sort();
-    return [...tabs.map((tab) => ({ ...tab, profile })), ...own.map((id): Lane => ({ id, kind: "worker", role: "worker", profile })), { id: profile, kind: "storage", role: "storage", profile }];
+    return [
+      ...tabs.map((tab) => ({ ...tab, profile })),
+      ...own.map((id): Lane => ({ id, kind: "worker", role: "worker", profile })),
+      { id: profile, kind: "storage", role: "storage", profile },
+    ];
   });
 }
 

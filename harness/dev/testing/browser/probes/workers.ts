@@ -167,7 +167,8 @@ const shared: Probe[] = [
     steps: [share(counter), ["b", join()], ["a", "kill"], ["b", 'my.w.port.postMessage("ask"); await wait(500); return seen']],
     permitted: {
       outcomes: [[[1], [2], ["has 2"]]],
-      reason: "The specification keeps it while a page uses it. Chromium may run it in the process of the first tab, and lose both.",
+      reason:
+        "The specification keeps it while a page uses it. Chromium may run it in the process of the first tab, and lose both.",
     },
   },
   {
