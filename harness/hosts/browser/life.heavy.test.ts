@@ -204,8 +204,8 @@ describe("errors", () => {
   });
 
   it.each([
-    ['new SpeechSynthesisUtterance()', "SpeechSynthesisUtterance"],
-    ['new self.AudioContext()', "AudioContext"],
+    ["new SpeechSynthesisUtterance()", "SpeechSynthesisUtterance"],
+    ["new self.AudioContext()", "AudioContext"],
     ["const { DOMParser: X } = globalThis; new X()", "DOMParser"],
     ['navigator.serviceWorker\n.register("w.js")', "navigator.serviceWorker"],
     ['setTimeout(() => document.body.append("x"), 500)', "document.body"],
@@ -224,7 +224,7 @@ describe("errors", () => {
   });
 
   it.each([
-    'new AudioContext()',
+    "new AudioContext()",
     'new MouseEvent("click")',
     "new PerformanceObserver(() => {})",
     "document.domain.length",
