@@ -1,6 +1,6 @@
 /** Follows "Find the faulty line" in docs/guides/server.md. `npm run docs` rewrites its outputs. */
 
-import { execSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -18,7 +18,9 @@ const lineWith = (text: string): string => lines.find((line) => line.includes(te
 
 function shell(line: string): string {
   const own = line.replace("npx seedquake", `"${process.execPath}" "${command}"`);
-  return execSync(own, { cwd: folder, env: environment, encoding: "utf8", stdio: "pipe" }).trimEnd();
+  const { status, signal, stdout, stderr } = spawnSync(own, { shell: true, cwd: folder, env: environment, encoding: "utf8" });
+  expect(signal ?? status, `${line}\n${stdout}${stderr}`).toBe(0);
+  return stdout.trimEnd();
 }
 
 it.skipIf(unsupportedPlatform() !== undefined || !hasPrograms("gcc", "gdb", "busybox"))(
