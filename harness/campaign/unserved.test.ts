@@ -121,6 +121,26 @@ it.each<[string, (nth: number) => "serves" | "ignores" | "delays", string]>([
   for (const { violation } of failures) expect(violation.sentence).toContain('some operations "cas" never got a response');
 });
 
+it("does not blame a server that is silent only about operations that compete, as a proposer that loses a ballot is", () => {
+  const create: Protocol["create"] = (ctx) => {
+    let [sum, busyUntilMs] = [0, 0];
+    return {
+      onMessage() {},
+      onTimer: (_name, data) => ctx.reply(data as Request, null),
+      onRequest(request) {
+        const { f, value } = request.op as { f: string; value: number };
+        if (f === "read") return ctx.reply(request, sum);
+        if (ctx.elapsed() < busyUntilMs) return;
+        [sum, busyUntilMs] = [sum + value, ctx.elapsed() + 30];
+        ctx.setTimer(request.id, 30, request);
+      },
+    };
+  };
+  const catalogue = tinyCatalogue(create, { workloads: ["counter"] });
+  const text = "protocol: tiny\nnodes: 1\nclients: 5\nstrategy: random\nworkload: { counter: { operations: 200, within: 6s } }";
+  expect(runInProcess(loadScenario(text, "tiny.yaml", catalogue), catalogue, { runs: 1 }).verdict).toBe("as expected");
+});
+
 it("does not repeat what runs without a verdict have shown", () => {
   const create: Protocol["create"] = (ctx) => ({ onMessage() {}, onRequest: (request) => ctx.fail(request, "no") });
   const { scenario, catalogue } = tiny({ create }, "limits: { messages: 1 }\nruns: 3");

@@ -5,6 +5,7 @@
  *
  * A protocol may also ignore only some operations of a kind, such as a `cas` that finds another value. A follower or a server in an election
  * may ignore requests too, so these count only if the same server has responded to that kind before and after, in several separate episodes.
+ * Nor does an operation count that competed with another one: a proposer that loses a ballot does not know the outcome, and must stay silent.
  */
 
 import type { Op } from "../check/checkers/recording.ts";
@@ -61,14 +62,23 @@ const nameOf = ({ op }: ClientOperation): string => (op as Op).f;
 const isUnanswered = ({ timedOut, receiver, heardFrom, hasLateResponse }: ClientOperation): boolean =>
   timedOut && receiver !== undefined && heardFrom === undefined && hasLateResponse !== true;
 
+/** Returns a test for whether no other operation was in progress meanwhile. One without a response takes as long as the slowest with one. */
+function aloneAmong(operations: readonly ClientOperation[]): (one: ClientOperation) => boolean {
+  const served = operations.filter(({ outcome }) => outcome === "ok");
+  const longestUs = served.reduce((longest, one) => Math.max(longest, one.returnedAtUs - one.invokedAtUs), 0);
+  const endUs = (one: ClientOperation): number => Math.min(one.returnedAtUs, one.invokedAtUs + longestUs);
+  return (one) => operations.every((other) => other === one || other.invokedAtUs > endUs(one) || endUs(other) < one.invokedAtUs);
+}
+
 /** The first ignored operation of each episode, if only one kind has timeouts. */
 function ignoredInEpisodes(operations: readonly ClientOperation[]): ClientOperation[][] {
   const kinds = new Set(operations.filter(({ timedOut }) => timedOut).map(nameOf));
   const ofKind = operations.filter((one) => kinds.has(nameOf(one)) && one.receiver != null);
   if (kinds.size !== 1 || operations.length - ofKind.length < minServed) return [];
+  const isAlone = aloneAmong(operations);
   const firsts = [...groupBy(ofKind, ({ receiver }) => receiver!).values()].flatMap((own) => {
     const lastServed = own.findLastIndex(({ outcome }) => outcome === "ok");
-    const episodes = own.filter((one, i) => i < lastServed && isUnanswered(one) && own[i - 1]?.outcome === "ok");
+    const episodes = own.filter((one, i) => i < lastServed && isUnanswered(one) && own[i - 1]?.outcome === "ok" && isAlone(one));
     return episodes.length >= minHung ? episodes : [];
   });
   return firsts.length > 0 ? [firsts] : [];
