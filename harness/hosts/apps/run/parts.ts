@@ -50,7 +50,7 @@ export function createParts(input: RunInput, run: Simulation): RunParts {
   for (const fact of setup.protocol.goals ?? []) activity?.declare(fact);
   afterRun(() => countActivity(false));
   const seenActs = watchActs(options.survey, options.mutation ?? setup.mutation);
-  afterRun(watchRequests(cluster));
+  afterRun(watchRequests(cluster, [setup.scenario.options, setup.scenario.allow]));
   const instruments = setup.workload.usesInstruments === true ? createInstruments(input, cluster) : undefined;
   const boots: Boot[] = [];
   const onBoot = (node: NodeId): void => void boots.push({ node, atUs: cluster.nowUs });

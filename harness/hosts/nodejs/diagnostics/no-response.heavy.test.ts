@@ -61,6 +61,15 @@ describe("a request without a response", () => {
     expect(observations).toContainEqual(expect.objectContaining({ code: "hung-request", place: "GET /orders/*/items" }));
   });
 
+  it.each([
+    ['"OrderItem".replace(/\\B[A-Z]/, "-$&").toLowerCase() + "s"', "", "GET /shop/order-items"],
+    ['"news" + "feed"', "env: { FEED: /shop/newsfeed }", "GET /shop/newsfeed"],
+    ['"news" + "feed"', "allow: [{ code: hung-request, at: GET /shop/newsfeed }]", "GET /shop/newsfeed"],
+  ])("keeps the computed segment %s in its route, with %j", async (segment, more, place) => {
+    const { observations } = await run("", { path: `/shop/" + ${segment} + "`, more });
+    expect(observations).toContainEqual(expect.objectContaining({ code: "hung-request", place }));
+  });
+
   it("is listed as not tested if its handler may have cancelled it", async () => {
     const { verdict, observations } = await run('res.once("close", () => {});', { method: "POST" });
     expect([verdict, observations]).toMatchObject(["valid", [{ code: "possible-long-poll", place: "POST /orders" }]]);

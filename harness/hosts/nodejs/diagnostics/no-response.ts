@@ -36,9 +36,9 @@ let watch: { readonly cluster: Cluster; readonly open: Map<ServerResponse, OpenR
 /** Requests and responses whose closing the app's own code waits for, as a long poll does. */
 const awaitingClose = new WeakSet<object>();
 
-/** Follows the requests of a run until the returned function is called. */
-export function watchRequests(cluster: Cluster): () => void {
-  watch = { cluster, open: new Map(), routes: new Routes() };
+/** Follows the requests of a run until the returned function is called. `settings`: see `Routes`. */
+export function watchRequests(cluster: Cluster, settings: unknown): () => void {
+  watch = { cluster, open: new Map(), routes: new Routes(settings) };
   return () => {
     watch = undefined;
   };

@@ -4,6 +4,7 @@
  * A value need not look like an id. It is also a value if the operation has it as an argument, or if a server has issued it: after the
  * response `{"slug":"blue-fox"}`, the route of `GET /notes/blue-fox` is `GET /notes/*`. An id that a client has made is known by its letters,
  * which occur in the code of no program. Unlike a comparison with other requests, that gives the same route after shrinking.
+ * A program may also compute a route from its settings, or from a name such as `OrderItem`, so those words are no ids either.
  */
 
 import { splitName } from "../../common/store.ts";
@@ -34,6 +35,13 @@ export class Routes {
   private readonly issued = new Set<string>();
   private readonly programs = new Set<Words>();
 
+  private readonly settings: unknown;
+
+  /** `settings`: the parts of the scenario that may name a route. */
+  constructor(settings?: unknown) {
+    this.settings = settings;
+  }
+
   /** A server or a client has started with this code. */
   onProgram(code: Words): void {
     this.programs.add(code);
@@ -41,7 +49,12 @@ export class Routes {
 
   private isInCode(word: string): boolean {
     const programs = [...this.programs];
-    return programs.some((code) => code.hasOwnWord(word)) || programs.some((code) => code.hasPackageWord(word));
+    const forms = [word, word.replace(/s$/, ""), word.replace(/es$/, ""), word.replace(/ies$/, "y")];
+    return (
+      (JSON.stringify(this.settings ?? []).match(/[a-z]+/gi) ?? ([] as string[])).includes(word) ||
+      programs.some((code) => forms.some((form) => code.hasOwnWord(form))) ||
+      programs.some((code) => code.hasPackageWord(word))
+    );
   }
 
   /** `body` is the last part of a response to a client. It is parsed only if a request hangs. */

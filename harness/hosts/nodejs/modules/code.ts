@@ -44,6 +44,12 @@ function wordsOf(files: readonly string[], textOf: (file: string) => string): Se
   return words;
 }
 
+/** For "OrderItem", adds "orderitem", "order" and "item". */
+function withLowerCaseParts(words: ReadonlySet<string>): Set<string> {
+  const parts = [...words].flatMap((word) => [word, ...word.split(/(?<=[a-z])(?=[A-Z])/)]);
+  return new Set([...words, ...parts.map((part) => part.toLowerCase())]);
+}
+
 export class Code {
   readonly packed: PackedProgram;
   private readonly sources: Sources;
@@ -78,13 +84,13 @@ export class Code {
     return this.isProvided(name);
   }
 
-  /** Whether the text or the path of one of the project's bundled files has this run of letters. */
+  /** Whether the text or the path of one of the project's bundled files has this run of letters, also as part of a name in camel case. */
   hasOwnWord(word: string): boolean {
-    this.ownWords ??= wordsOf(this.ownPaths, (path) => `${path} ${this.packed.sources[path]!.code}`);
+    this.ownWords ??= withLowerCaseParts(wordsOf(this.ownPaths, (path) => `${path} ${this.packed.sources[path]!.code}`));
     return this.ownWords.has(word);
   }
 
-  /** The same for the files of packages, all of which it reads once. */
+  /** Whether a file of a package has exactly this run of letters. It reads all of those files once. */
   hasPackageWord(word: string): boolean {
     const files = (): string[] => Object.values(this.packed.packageFiles).map(({ file }) => file);
     this.packageWords ??= outsideProcess(() => wordsOf(files().filter(existsSync), (file) => readFileSync(file, "latin1")));
