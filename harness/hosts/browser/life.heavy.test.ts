@@ -161,6 +161,7 @@ describe("errors", () => {
   const cancelled = "() => { const own = new AbortController(); own.abort(); own.signal.throwIfAborted(); }";
   const stolen =
     '() => { navigator.locks.request("a", () => new Promise(() => {})); navigator.locks.request("a", { steal: true }, () => {}); }';
+  const restart = { kill: "server", at: "200ms", for: "100ms" };
   const [before, during, inside] = [
     { at: "200ms", for: "100ms" },
     { at: "200ms", for: "3s" },
@@ -175,12 +176,14 @@ describe("errors", () => {
     [slow, inside, true, "valid"],
     [locked, inside, true, "valid"],
     [slow, before, false, "valid"],
+    [slow, restart, true, "valid"],
+    [locked, restart, true, "invalid"],
   ] as const)("of an abort are excused only if a fault may have delayed the wait: %s, %j, %s", async (wait, when, asks, verdict) => {
     const page = `if (${asks}) setTimeout(() => fetch("http://server:3000/"), 1000);
       setTimeout(() => (${wait})(AbortSignal.timeout(1200)), 1500);`;
     const server = `import http from "node:http";
       http.createServer(({ url }, r) => setTimeout(() => r.end(), url === "/slow" ? 2000 : 200)).listen(3000);`;
-    const { run } = await runPage({ page, server, faults: [{ pause: "server", ...when }] });
+    const { run } = await runPage({ page, server, faults: ["kill" in when ? when : { pause: "server", ...when }] });
     expect(run.verdict).toBe(verdict);
     expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
   });

@@ -180,6 +180,8 @@ export interface LifeOfProcess {
   processOf(node: NodeId): Pick<Process, "isDead"> | undefined;
   /** Whether another server is down, paused, cut off from this one, or has only just been restarted. */
   isUnavailable(peer: NodeId): boolean;
+  /** Whether another server has been started more than once. */
+  hasRestarted(peer: NodeId): boolean;
   /** Whether another server has got SIGTERM, and still runs. */
   isStopping(peer: NodeId): boolean;
   /** Ends the faults on all nodes, and lets none begin for so many seconds. */

@@ -25,6 +25,7 @@
  */
 
 import type { NodeId } from "../../protocol.ts";
+import { slowRecoveryUs } from "../../sim/servers/health.ts";
 import type { Task } from "../machine/loop.ts";
 import type { Exit, ProcessHost } from "../machine/process.ts";
 import { isConstructedByProgram } from "./places.ts";
@@ -203,12 +204,15 @@ export class FailureTracker {
 
   /**
    * Whether a fault may have prolonged a wait that ends now. A peer may still be recovering long after the fault, so one that has failed or
-   * owes a response counts until it has sent something again.
+   * owes a response counts until it has sent something again. A restarted one may respond to some requests while it still prepares
+   * for others, so it counts for as long as a server may take to recover.
    */
   mayHaveDelayed(waitedMs: number): boolean {
     if (this.isDuringFault(waitedMs)) return true;
     const faultEndMs = this.host.elapsed() - this.host.ctx.sinceFaultUs / 1_000;
     const awaited = [...this.links.values()].flatMap(({ peer, waitingSinceMs }) => (waitingSinceMs === undefined ? [] : peer));
+    const { ctx, life } = this.host;
+    if (ctx.sinceFaultUs < slowRecoveryUs && awaited.some((peer) => life?.hasRestarted(peer))) return true;
     const failed = [...this.pending.values()].flatMap(({ failure }) => ("peer" in failure ? failure.peer : []));
     return [...awaited, ...failed].some((peer) => (this.heardAtMs.get(peer) ?? -Infinity) < faultEndMs);
   }

@@ -183,6 +183,10 @@ export class ServerLife implements Life, WatchedServer {
     return this.run.isUnavailable(this.id, peer);
   }
 
+  hasRestarted(peer: NodeId): boolean {
+    return this.run.all.some(({ id, machine }) => id === peer && !machine.isFirstStart);
+  }
+
   isStopping(peer: NodeId): boolean {
     return this.run.cluster.isTerminating(peer);
   }
