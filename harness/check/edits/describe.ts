@@ -86,12 +86,14 @@ export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>
       const found = edit.input.f === "add" ? withVerb(lacking, "lacks", "lack") : withVerb(having, "has", "have");
       const [behind, ahead] = edit.input.f === "add" ? [lacking, having] : [having, lacking];
       const unlike = listWords(ahead.map(({ replica }) => replica));
+      const isolated = isolatedAmong(behind, circumstances);
       const also = unsavedRemoval
         ? ` ${describeEdit(unsavedRemoval)}, which did not count as saved. The replicas may keep the item or drop it, but must agree.`
-        : (describeDeaf(problem, circumstances) ?? describeIsolated(behind, circumstances));
+        : (describeDeaf(problem, circumstances) ?? describeIsolated(isolated));
       const sentence = `${describeEdit(edit)}, but ${found} it ${waited}, unlike ${unlike}.${also}`;
       const operations = [behind[0]!.read, ahead[0]!.read, edit];
-      return { code: "diverged", sentence, operations, data: { item, node: behind[0]!.replica } };
+      const data = { item, node: behind[0]!.replica, ...(isolated.length > 0 && { isIsolated: true }) };
+      return { code: "diverged", sentence, operations, data };
     }
     case "unequal": {
       const { one, other, difference } = problem;
@@ -140,17 +142,25 @@ function describeDeaf(
   return ` ${describeAgreement(finalEdits)}, so ${withVerb(lacking, "has", "have")} stopped receiving edits${alternative}.`;
 }
 
-/** In a run without faults, a replica that has got nothing from the others usually has a mistake in its glue. */
-function describeIsolated(behind: readonly Reading[], { history, edits, hasFaults }: Circumstances): string {
-  if (hasFaults) return "";
+/** Any lost update makes a replica miss one item, and a shrunk run often has no other. */
+const minMissedItems = 2;
+
+/** In a run without faults, a replica that has got none of the items of the others usually has a mistake in its glue. */
+function isolatedAmong(behind: readonly Reading[], { history, edits, hasFaults }: Circumstances): NodeId[] {
+  if (hasFaults) return [];
   const origins = new Map(history.filter(({ input }) => input.f === "add").map((edit) => [edit.input["item"], replicaOf(edit)]));
   const showsOthers = (read: RecordedOperation): boolean => {
     const state = read.input.f === "read" && read.outcome === "ok" ? stateOf(read.output, edits) : "";
     return typeof state !== "string" && state.items.some((item) => origins.get(item) !== replicaOf(read));
   };
   const synchronized = new Set(history.filter(showsOthers).map(replicaOf));
-  const hasOthers = (replica: NodeId): boolean => [...origins.values()].some((origin) => origin !== replica);
-  const isolated = behind.map(({ replica }) => replica).filter((replica) => hasOthers(replica) && !synchronized.has(replica));
+  const removed = new Set(history.filter(({ input }) => input.f === "remove").map(({ input }) => input["item"]));
+  const hasOthers = (replica: NodeId): boolean =>
+    [...origins].filter(([item, origin]) => origin !== replica && !removed.has(item)).length >= minMissedItems;
+  return behind.map(({ replica }) => replica).filter((replica) => hasOthers(replica) && !synchronized.has(replica));
+}
+
+function describeIsolated(isolated: readonly NodeId[]): string {
   if (isolated.length === 0) return "";
   return ` ${listWords(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, check that the glue starts the library's synchronization, with the correct URL and document.`;
 }

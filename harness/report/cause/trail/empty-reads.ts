@@ -9,6 +9,8 @@
  *
  * The first response to that kind of request since the node got the value is shown too, even if it is not empty. A page of changes that
  * skips the value moves the reader's cursor past it, and the empty responses that follow are correct.
+ *
+ * If the value is in no response at all, its field is unknown. An empty list for the replica that lacks the value then counts as that field.
  */
 
 import { isRecord } from "../../../text/data.ts";
@@ -47,7 +49,7 @@ function isSameKindOfRequest(a: Carrier, b: Carrier): boolean {
   return a.node === b.node && a.to === b.to && typeOf(a) === typeOf(b);
 }
 
-function findInMessages(carriers: readonly Carrier[], having: ReadonlySet<Carrier>, value: Value): EmptyRead[] {
+function findInMessages(carriers: readonly Carrier[], having: ReadonlySet<Carrier>, value: Value, reader?: string): EmptyRead[] {
   const pattern = tokenPattern(value);
   const sends = [...having].filter(({ kind }) => kind === "message");
   const valueFields = new Set(sends.flatMap(fieldsOf).flatMap(([name, one]) => (pattern.test(asJson(one)) ? name : [])));
@@ -59,7 +61,10 @@ function findInMessages(carriers: readonly Carrier[], having: ReadonlySet<Carrie
     const sent = sends.find((one) => one.to === node && one.record.n < record.n);
     if (request === undefined || sent === undefined || request.node !== to || request.name === sent.name) return [];
     const repeated = countRepeated(request, sent, valueFields);
-    const hasEmptyField = fieldsOf(response).some(([name, one]) => valueFields.has(name) && isEmpty(one));
+    const isOnlyHint = to === reader && !sends.some((one) => one.node === node);
+    const hasEmptyField = fieldsOf(response).some(([name, one]) =>
+      valueFields.has(name) ? isEmpty(one) : isOnlyHint && asJson(one) === "[]",
+    );
     return repeated === undefined ? [] : [{ request, response, score: repeated + (hasEmptyField ? score.emptyField : 0) }];
   });
   const highest = scored.reduce<number>((best, one) => Math.max(best, one.score), score.min);
@@ -84,7 +89,12 @@ function findInStatements(carriers: readonly Carrier[], having: ReadonlySet<Carr
   return read === undefined ? [] : [{ request: read, response: read }];
 }
 
-/** `having`: the carriers that have the value, in the order of the run. */
-export function findEmptyReads(carriers: readonly Carrier[], having: ReadonlySet<Carrier>, value: Value): EmptyRead[] {
-  return [...findInStatements(carriers, having), ...findInMessages(carriers, having, value)].slice(0, maxReads);
+/** `having`: the carriers that have the value, in the order of the run. `reader`: the replica that lacks it. */
+export function findEmptyReads(
+  carriers: readonly Carrier[],
+  having: ReadonlySet<Carrier>,
+  value: Value,
+  reader?: string,
+): EmptyRead[] {
+  return [...findInStatements(carriers, having), ...findInMessages(carriers, having, value, reader)].slice(0, maxReads);
 }

@@ -170,6 +170,6 @@ function findTrail(run: TracedRun): Trail | undefined {
   const matches = findMatches(run, carriers, subject.value);
   if (matches.fields?.length === 0) return undefined;
   const sightings = sightingsOf(carriers, matches.having);
-  const emptyReads = subject.fate === "lost" ? findEmptyReads(carriers, matches.having, subject.value) : [];
+  const emptyReads = subject.fate === "lost" ? findEmptyReads(carriers, matches.having, subject.value, subject.reader) : [];
   return { ...subject, ...matches, carriers, sightings, ranked: rank(subject, sightings), emptyReads };
 }

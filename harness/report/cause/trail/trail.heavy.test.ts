@@ -130,6 +130,19 @@ it("shows the page of changes that skipped the item, and no rename without the s
   expect(told).not.toMatch(/writes \[shyFly\] to [^;]*; renames/);
 });
 
+it("shows the empty page of a server that never sends the item, and does not blame the glue for one item", async () => {
+  const server = `import { createServer } from "node:http";
+    createServer((request, response) => request.resume().on("end", () => response.end('{"rows":[]}'))).listen(3000);`;
+  const device = glue(`setInterval(() => fetch("http://server:3000/changes"), 700);
+    const edit = async ({ item }) => {
+      items.push(item);
+      await fetch("http://server:3000/rows", { method: "POST", body: JSON.stringify({ item }) });
+    };`);
+  const { told, run } = await tellApp(device, server);
+  expect(told).toMatch(/^server responds to GET \/changes from device2 without shyFly: \{rows: \[\]\}/m);
+  expect(run.violation!.sentence).toMatch(/^diverged: .* unlike device1\.$/);
+});
+
 it("shows a write in a shared helper with its caller", async () => {
   writeFiles(folder, {
     "files.mjs": `import { writeFileSync } from "node:fs";

@@ -282,6 +282,8 @@ export class Search implements Best {
   private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {
     if (this.needsLoss && this.failsWithoutLoss(candidate)) return true;
     if (!sameFailure(violation, this.first.violation)) return true;
+    // A replica that misses a single item no longer shows that it gets nothing at all.
+    if (this.first.violation!.data?.["isIsolated"] === true && violation.data?.["isIsolated"] !== true) return true;
     const isContractViolation = violation.family === "contract";
     if (isContractViolation && contractViolationKey(violation) !== contractViolationKey(this.first.violation!)) return true;
     const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
