@@ -2,6 +2,7 @@
 
 import type { NodeId, ViolationData } from "../../protocol.ts";
 import { shortened } from "../../text/data.ts";
+import { groupBy } from "../../text/group-by.ts";
 import { listWords } from "../../text/lists.ts";
 import { formatUs } from "../../text/units.ts";
 import { show } from "../anomaly.ts";
@@ -142,7 +143,7 @@ function describeDeaf(
   return ` ${describeAgreement(finalEdits)}, so ${withVerb(lacking, "has", "have")} stopped receiving edits${alternative}.`;
 }
 
-/** Any lost update makes a replica miss one item, and a shrunk run often has no other. */
+/** Any lost update makes a replica miss one item, and a shrunk run often has no other. They must have one origin, so that a third replica can be shrunk away. */
 const minMissedItems = 2;
 
 /** In a run without faults, a replica that has got none of the items of the others usually has a mistake in its glue. */
@@ -155,8 +156,12 @@ function isolatedAmong(behind: readonly Reading[], { history, edits, hasFaults }
   };
   const synchronized = new Set(history.filter(showsOthers).map(replicaOf));
   const removed = new Set(history.filter(({ input }) => input.f === "remove").map(({ input }) => input["item"]));
+  const kept = groupBy(
+    [...origins].filter(([item]) => !removed.has(item)),
+    ([, origin]) => origin,
+  );
   const hasOthers = (replica: NodeId): boolean =>
-    [...origins].filter(([item, origin]) => origin !== replica && !removed.has(item)).length >= minMissedItems;
+    [...kept].some(([origin, items]) => origin !== replica && items.length >= minMissedItems);
   return behind.map(({ replica }) => replica).filter((replica) => hasOthers(replica) && !synchronized.has(replica));
 }
 

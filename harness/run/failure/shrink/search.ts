@@ -282,12 +282,12 @@ export class Search implements Best {
   private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {
     if (this.needsLoss && this.failsWithoutLoss(candidate)) return true;
     if (!sameFailure(violation, this.first.violation)) return true;
-    // A replica that misses a single item no longer shows that it gets nothing at all.
-    if (this.first.violation!.data?.["isIsolated"] === true && violation.data?.["isIsolated"] !== true) return true;
     const isContractViolation = violation.family === "contract";
     if (isContractViolation && contractViolationKey(violation) !== contractViolationKey(this.first.violation!)) return true;
     const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
-    if (after.length >= before.length) return false;
+    // A replica that misses a single item no longer shows that it gets nothing at all. That is worth an operation, but not a server.
+    if (after.length >= before.length)
+      return this.run.violation!.data?.["isIsolated"] === true && !violation.data?.["isIsolated"];
     const isAlone = after.some(({ role }) => countIn(after, role) === 1 && countIn(before, role) > 1);
     if (!isContractViolation && violation.family !== "liveness" && !isAlone) return false;
     return this.failsWithoutFaults(candidate) && !this.failsWithoutFaults(this.candidate);
