@@ -60,6 +60,8 @@ export interface Written {
   readonly hasFailed?: boolean;
   /** Whether the scenario runs on real processes. */
   readonly isLive?: boolean;
+  /** The command that builds what the scenario runs. */
+  readonly build?: string;
 }
 
 /** In ms of real time. */

@@ -39,6 +39,7 @@ import type { StoreOptions } from "./stores/part.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
 import { serverFrameworks } from "./survey/programs.ts";
 import { surveyProject } from "./survey/survey.ts";
+import { initViteApp, isViteApp } from "./vite/init-vite.ts";
 
 export const add: Add = (cli, end) => {
   const added = cli
@@ -215,7 +216,8 @@ async function setUp(
     // Before any file is written.
     if (server !== undefined && needsLive(server)) await checkLiveNode(server);
     const elsewhere = base === undefined || server !== undefined || base.apps.length > 0 ? [] : serversNotHosted(folder, base);
-    const hasServer = server !== undefined || elsewhere.length > 0;
+    const isPage = base !== undefined && server === undefined && base.apps.length === 0 && isViteApp(base);
+    const hasServer = server !== undefined || elsewhere.length > 0 || isPage;
     const { texts, needsPackage, added, notes } = planProject(
       folderAt(target),
       projectName(basename(target)),
@@ -233,7 +235,7 @@ async function setUp(
       mkdirSync(join(target, "vendor"), { recursive: true });
       writeUserFile(join(target, tarball), readFileSync(join(staging, packed)));
     }
-    const app = server && (await initServer(server, progress, limits));
+    const app = isPage ? initViteApp(target, base) : server && (await initServer(server, progress, limits));
     written.push(...(app?.files ?? []));
     const packages = Object.keys(app?.packages ?? {});
     if (packages.length > 0) {
@@ -248,8 +250,9 @@ async function setUp(
       ...(app?.lines ?? []),
     ];
     const last = lastStepOf(app, hasServer, texts.has("scenarios/mirror.yaml"));
-    const next = nextSteps(target, { isNew, installs: needsPackage || packages.length > 0, last });
-    return { lines, next, search: app && searchOf(app), hasFailed: app?.hasFailed };
+    const next = nextSteps(target, { isNew, installs: needsPackage || packages.length > 0, last, build: app?.build });
+    // The glue of a page needs packages that are not installed yet.
+    return { lines, next, search: isPage ? undefined : app && searchOf(app), hasFailed: app?.hasFailed };
   } catch (error) {
     if (error instanceof SyntaxError)
       throw new UsageError(
@@ -407,12 +410,14 @@ function nextSteps(
     isNew,
     installs,
     last,
-  }: { readonly isNew: boolean; readonly installs: boolean; readonly last: keyof typeof lastSteps | undefined },
+    build,
+  }: { readonly isNew: boolean; readonly installs: boolean; readonly last: keyof typeof lastSteps | undefined; readonly build: string | undefined },
 ): string[] {
   const way = relative(process.cwd(), target);
   const commands = last === undefined ? [] : [lastSteps[last], ...(last === "run" || last === "example" ? [timedSearch] : [])];
   const steps = [
     ...(installs ? ["npm install"] : []),
+    ...(build === undefined ? [] : [build]),
     ...commands.map((command) => withoutComment(command.replace(/ +#/, (gap) => consentFlag() + gap))),
     ...(isNew ? ["npm test"] : []),
   ];

@@ -7,6 +7,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import { decode } from "@jridgewell/sourcemap-codec";
 import { build, type Plugin } from "esbuild";
+import { bundleDomLibrary } from "./dom-library.ts";
 import { entries, loaderFile } from "./entries.ts";
 import { bundleLibraries, linkClients, loadOnDemand } from "./libraries.ts";
 
@@ -82,8 +83,9 @@ export async function bundleProgram(): Promise<readonly string[]> {
     plugins: [loadOnDemand("dist/bundle"), englishOnly],
   });
   const ofLibraries = await bundleLibraries({ ...common, ...preferModules, ...compact });
+  const ofDom = await bundleDomLibrary();
   await linkClients();
-  return [...Object.keys(metafile.inputs), ...Object.keys(ofHelpers.metafile.inputs), ...ofLibraries];
+  return [...Object.keys(metafile.inputs), ...Object.keys(ofHelpers.metafile.inputs), ...ofLibraries, ...ofDom];
 }
 
 /** Replaces the one module that calls import() with a computed address. */

@@ -74,6 +74,7 @@ export const packageSets = {
   // The server of Yjs has its version of `ws` as an optional dependency.
   sync: fromNpm("dev/testing/fixtures/packages/sync", "--legacy-peer-deps"),
   telemetry: fromNpm("dev/testing/fixtures/telemetry"),
+  viteApps: fromNpm("dev/testing/fixtures/packages/vite-apps"),
   workflows: fromNpm("dev/testing/fixtures/packages/workflows", ...requiredOnly),
   // Start its tools with `venv/bin/python -m`: the other scripts there name the folder in which they were installed.
   python: {

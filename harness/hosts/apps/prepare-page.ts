@@ -1,9 +1,11 @@
 /** Checks a role with `page`, and bundles its script. */
 
+import { statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { bundleScript } from "../browser/bundle/build.ts";
+import { isHtml, readHtmlPage } from "../browser/bundle/html.ts";
 import { envFilesIn } from "../browser/bundle/project.ts";
-import { pageGlobals } from "../browser/global-names.ts";
+import { domGlobals, pageGlobals } from "../browser/global-names.ts";
 import type { PageRole } from "../common/define.ts";
 import { findReplacements } from "../nodejs/add-ons/replace.ts";
 import { type Bundle, BundleError, MissingEntry, rootOf, toSimulatedPath } from "../nodejs/modules/bundle.ts";
@@ -23,7 +25,11 @@ function checkPage(whose: string, fields: PageRole): void {
   };
   const other = ["entry", "command"].find((field) => field in fields);
   if (other !== undefined) throw new BundleError(`${whose} has \`page\` and also \`${other}\`; remove one of them`);
-  if (typeof page !== "string" || page === "" || /\.html?$/.test(page)) refuse("a script as `page`", page, 'page: "./page.ts"');
+  const list = 'page: ["./index.html", "./glue.ts"]';
+  const names: readonly unknown[] = [page].flat();
+  if (names.length === 0 || names.some((one) => typeof one !== "string" || one === ""))
+    refuse("a script or an HTML file as `page`", page, `page: "./page.ts", or ${list}`);
+  if (names.length > 1 && (names as string[]).filter(isHtml).length !== 1) refuse("exactly one HTML file in `page`", page, list);
   for (const [field, count] of Object.entries({ profiles, tabs }))
     if (!Number.isInteger(count) || count < 1) refuse(`a whole number above 0 as \`${field}\``, count, `${field}: 2`);
   if (profiles * tabs > maxTabs) refuse(`at most ${maxTabs} tabs in all`, profiles * tabs, "fewer `profiles` or `tabs`");
@@ -45,18 +51,27 @@ export async function preparePage(name: string, path: string, role: string, fiel
   const { page, profiles = 1, tabs = 1, url = `https://${defaultPageHost}/` } = fields;
   const [root, from] = [rootOf(path), dirname(path)];
   const mode = typeof fields.env === "object" && fields.env["NODE_ENV"] === "development" ? "development" : "production";
+  const names = [page].flat();
+  const missing = (name: string): BundleError => {
+    const advice = /(?:^|\/)(?:dist|build)\//.test(name) ? "build the app first" : 'write its path relative to this file, such as "./page.ts"';
+    return new BundleError(`${whose} has the page "${name}", and there is no such file; ${advice}`);
+  };
+  const fileOf = (name: string): string => {
+    if (statSync(resolve(from, name), { throwIfNoEntry: false })?.isFile() !== true) throw missing(name);
+    return resolve(from, name);
+  };
+  const html = names.some(isHtml) ? readHtmlPage(names.map(fileOf), url) : undefined;
+  const entry = html?.file ?? (/^[./]/.test(names[0]!) ? resolve(from, names[0]!) : names[0]!);
   const options = {
     root,
     from,
     mode,
-    globals: pageGlobals,
+    globals: html === undefined ? pageGlobals : [...pageGlobals, ...domGlobals],
+    ...(html && { html }),
     replace: findReplacements(whose, fields.replace, path, true),
   } as const;
-  const program = await bundleScript(/^[./]/.test(page) ? resolve(from, page) : page, options).catch((error: unknown) => {
-    const advice = 'write its path relative to this file, such as "./page.ts"';
-    throw error instanceof MissingEntry
-      ? new BundleError(`${whose} has the page "${page}", and there is no such file; ${advice}`)
-      : error;
+  const program = await bundleScript(entry, options).catch((error: unknown) => {
+    throw error instanceof MissingEntry ? missing(names[0]!) : error;
   });
   const { nodeUse } = program;
   const disk = packFiles([], root, []);

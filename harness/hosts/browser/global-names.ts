@@ -60,3 +60,6 @@ export const workerHandlers: readonly string[] = [
   ...["onmessage", "onmessageerror", "onconnect", "onerror", "onunhandledrejection", "ononline", "onoffline"],
   ...["oninstall", "onactivate", "onfetch", "onsync"],
 ];
+
+/** The global variables that a load has to itself only if it has a DOM. */
+export const domGlobals: readonly string[] = ["FormData"];

@@ -77,7 +77,7 @@ function asGlobalObject<T extends object>(target: T, load: PageLoad, missing: Mi
     get(_, name, receiver) {
       const holder = holderOf(name);
       const value: unknown = Reflect.get(holder, name, holder === target ? receiver : holder);
-      if (value === undefined) missing.noteRead("window", name);
+      if (value === undefined && !(name in target)) missing.noteRead("window", name);
       return value;
     },
     has(_, name) {

@@ -112,7 +112,11 @@ export class MissingApis {
 
   /** The page has read a member that `owner` lacks. */
   noteRead(owner: string, name: PropertyKey): void {
-    if (typeof name !== "string" || !isStandard(owner, name)) return;
+    if (typeof name === "string" && isStandard(owner, name)) this.noteAbsent(owner, name);
+  }
+
+  /** The same for a member that is known to be standard. */
+  noteAbsent(owner: string, name: string): void {
     const api = fullName(owner, name);
     this.reads.delete(api);
     this.reads.set(api, { name, place: new Error(api) });

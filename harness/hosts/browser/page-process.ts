@@ -121,6 +121,7 @@ export class PageProcess extends NodeProcess {
     this.stateLoss();
     slot.isOpen = true;
     window.finishLoading();
+    window.parseHtml();
     return runBundle(program.code(), window.scriptHost);
   }
 

@@ -8,6 +8,7 @@ import { createPostMessage } from "./apis/ports.ts";
 import { createDocument, createLocation, type PageDocument } from "./apis/surroundings.ts";
 import { createWebStorage } from "./apis/web-storage.ts";
 import type { ScriptHost } from "./bundle/run.ts";
+import { openDom } from "./dom/index.ts";
 import { defineErrorHandler, openScope } from "./global-scope.ts";
 import { handleErrors } from "./page-errors.ts";
 import type { PageLoad } from "./page-load.ts";
@@ -17,6 +18,8 @@ export interface PageWindow {
   readonly scriptHost: ScriptHost;
   /** Queues the events that follow the page's script. */
   finishLoading(): void;
+  /** Fills the document of a page that has a DOM, and runs its classic scripts. */
+  parseHtml(): void;
   hasListener(type: string): boolean;
   fire(type: "beforeunload" | "pagehide" | "unload"): void;
   closeSockets(): void;
@@ -59,8 +62,10 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
   const target = new Window();
   Object.defineProperty(target, nodeHostKey, { value: load.app.nodeHost });
   const { global: window, missing, scriptHost, closeSockets } = openScope(load, node, target);
-  const location = createLocation(load, missing, reload);
-  const document = createDocument(load, missing, window, location);
+  const html = load.site?.packed.document;
+  const dom = html && openDom(load, window, missing, html, reload);
+  const location = dom?.location ?? createLocation(load, missing, reload);
+  const document = dom?.document ?? createDocument(load, missing, window, location);
   Object.assign(target, {
     ...{ window, top: window, parent: window, opener: null, name: "", closed: false, Window, devicePixelRatio: 1, document },
     ...createWebStorage(load, window),
@@ -79,6 +84,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
   return {
     scriptHost,
     finishLoading: connectEvents(load, window, document),
+    parseHtml: () => dom?.start(),
     hasListener: (type) => hasListener(target, type),
     fire: (type) => void dispatch(load, window, new types[type](type, { cancelable: type === "beforeunload" })),
     closeSockets,

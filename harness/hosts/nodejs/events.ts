@@ -3,9 +3,9 @@
 type EventClass = new (type: string, init?: Readonly<Record<string, unknown>>) => Event;
 
 /** `defaults`: the fields that its events have. */
-export function eventClass(name: string, defaults: Readonly<Record<string, unknown>>): EventClass {
+export function eventClass(name: string, defaults: Readonly<Record<string, unknown>>, base: EventClass = Event): EventClass {
   const fields = Object.entries(defaults);
-  const type = class extends Event {
+  const type = class extends base {
     constructor(type: string, init: Readonly<Record<string, unknown>> = {}) {
       super(type, init);
       for (const [field, value] of fields) Reflect.set(this, field, init[field] === undefined ? value : init[field]);

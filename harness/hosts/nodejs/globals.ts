@@ -31,9 +31,31 @@ export function publish(proc: AppProcess, name: PropertyKey, value: unknown): vo
   published.add(name);
   Object.defineProperty(globalThis, name, {
     configurable: true,
-    get: () => currentProcess()?.published.get(name),
-    set: (next: unknown) => void currentProcess()?.published.set(name, next),
+    get() {
+      const own = currentProcess()?.published.get(name);
+      return own instanceof Forwarded ? (Reflect.get(own.holder, name) as unknown) : own;
+    },
+    set(next: unknown) {
+      const own = currentProcess()?.published;
+      const before = own?.get(name);
+      if (before instanceof Forwarded) Reflect.set(before.holder, name, next);
+      else own?.set(name, next);
+    },
   });
+}
+
+/** The value of a global variable that is an accessor of `holder`. */
+class Forwarded {
+  readonly holder: object;
+
+  constructor(holder: object) {
+    this.holder = holder;
+  }
+}
+
+/** Like `publish`, for an accessor of the program's globalThis. */
+export function publishAccessor(proc: AppProcess, name: string, holder: object): void {
+  if (published.has(name) || !(name in globalThis)) publish(proc, name, new Forwarded(holder));
 }
 
 const absentNames: ReadonlySet<string> = new Set(absentGlobals.map(({ name }) => name));

@@ -35,6 +35,12 @@ export const simulationCodes = {
     place: "the API",
     needsViolation: true,
   },
+  "dom-limit": {
+    class: "lacking",
+    means: "In a run with a violation, a page has needed a layout, a canvas or an image, or the simulated DOM has thrown an error.",
+    place: "the API, or `error`",
+    needsViolation: true,
+  },
   "absent-feature": {
     class: "gap",
     means: "A program or one of its dependencies has looked for something that the simulation lacks, and has done without it.",

@@ -51,8 +51,7 @@ export class PageTarget extends EventTarget {
 
   override dispatchEvent(event: Event): boolean {
     if (stateOf(this) === undefined) return super.dispatchEvent(event);
-    const app = currentProcess()!;
-    return notify(this, toEvent(event), { isTrusted: false, timeStamp: app.host.elapsed() - app.startedMs }, false);
+    return dispatchAlong(pathOf(this), event);
   }
 }
 
@@ -76,14 +75,33 @@ export function hasListener(target: PageTarget, type: string): boolean {
   return stateOf(target)!.listeners.has(type);
 }
 
-function pathOf(object: EventTarget): PathEntry[] {
-  const { listeners, parent } = stateOf(object)!;
-  return [{ object, listeners }, ...(parent === undefined ? [] : pathOf(parent))];
+/** Gives listeners to all objects with this prototype, which must inherit from PageTarget. `identify` returns what the page sees of one. */
+export function adoptTargets(prototype: object, identify: (target: object) => object): void {
+  const states = new WeakMap<object, TargetState>();
+  Object.defineProperty(prototype, stateKey, {
+    get(this: object) {
+      const target = identify(this);
+      return states.get(target) ?? states.set(target, { listeners: new Listeners(), parent: undefined }).get(target);
+    },
+  });
 }
 
-function notify(target: EventTarget, event: Event, stamp: { isTrusted: boolean; timeStamp: number }, drains: boolean): boolean {
+export const entryOf = (object: EventTarget): PathEntry => ({ object, listeners: stateOf(object)!.listeners });
+
+function pathOf(object: EventTarget): PathEntry[] {
+  const { parent } = stateOf(object)!;
+  return [entryOf(object), ...(parent === undefined ? [] : pathOf(parent))];
+}
+
+/** Fires an event of the page's own. `path` begins with its target. Returns false if a listener has cancelled the event. */
+export function dispatchAlong(path: readonly PathEntry[], event: unknown): boolean {
   const app = currentProcess()!;
-  propagate(event, pathOf(target), {
+  return notify(path, toEvent(event), { isTrusted: false, timeStamp: app.host.elapsed() - app.startedMs }, false);
+}
+
+function notify(path: readonly PathEntry[], event: Event, stamp: { isTrusted: boolean; timeStamp: number }, drains: boolean): boolean {
+  const app = currentProcess()!;
+  propagate(event, path, {
     ...stamp,
     reportError: (error) => app.threw(error, false),
     afterListener() {
@@ -99,10 +117,10 @@ function notify(target: EventTarget, event: Event, stamp: { isTrusted: boolean; 
  * page on the stack. Returns false if a listener has cancelled the event.
  */
 export function dispatch(clock: { now(): number }, target: EventTarget, event: Event): boolean {
-  return notify(target, event, { isTrusted: true, timeStamp: clock.now() }, true);
+  return notify(pathOf(target), event, { isTrusted: true, timeStamp: clock.now() }, true);
 }
 
 /** Like `dispatch`, while code of the page may be on the stack. No microtask runs meanwhile. */
 export function dispatchInScript(clock: { now(): number }, target: EventTarget, event: Event): boolean {
-  return notify(target, event, { isTrusted: true, timeStamp: clock.now() }, false);
+  return notify(pathOf(target), event, { isTrusted: true, timeStamp: clock.now() }, false);
 }

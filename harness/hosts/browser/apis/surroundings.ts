@@ -18,15 +18,18 @@ export class PageDocument extends PageTarget {
   readonly referrer = "";
   readonly characterSet = "UTF-8";
   readonly nodeType = 9;
-  readonly prerendering = false;
-  readonly wasDiscarded = false;
 }
 
 defineHandlers(PageDocument, ["visibilitychange", "readystatechange", "freeze", "resume"]);
 
-export function createDocument(load: PageLoad, missing: MissingApis, window: object, location: object): PageDocument {
+/** Gives a document the members that follow the state of its tab. */
+export function equipDocument(document: object, load: PageLoad, window: object): void {
   const { url, profile, app } = load;
-  const document = Object.defineProperties(new PageDocument(), {
+  Object.defineProperties(document, {
+    hasFocus: { value: () => !load.isHidden, configurable: true, writable: true },
+    defaultView: { value: window, configurable: true },
+    prerendering: { value: false, configurable: true },
+    wasDiscarded: { value: false, configurable: true },
     hidden: { get: () => load.isHidden, configurable: true },
     visibilityState: { get: () => (load.isHidden ? "hidden" : "visible"), configurable: true },
     cookie: {
@@ -34,19 +37,25 @@ export function createDocument(load: PageLoad, missing: MissingApis, window: obj
       set: (field: unknown) => profile.cookies.add(url, [String(field)], app.host.now(), "script"),
     },
   });
-  const members = { hasFocus: () => !load.isHidden, defaultView: window, location, URL: url.href, baseURI: url.href };
-  return missing.watch("document", Object.assign(document, members));
+}
+
+/** The document of a page without a DOM. */
+export function createDocument(load: PageLoad, missing: MissingApis, window: object, location: object): PageDocument {
+  const document = Object.assign(new PageDocument(), { location, URL: load.url.href, baseURI: load.url.href });
+  equipDocument(document, load, window);
+  return missing.watch("document", document);
+}
+
+/** Ends the run without a verdict. */
+export function refuseNavigation(app: PageLoad["app"], href: string): never {
+  endRun(app, `the page navigates to ${href}, and a simulated tab can only reload; leave that navigation out of the tested page`);
 }
 
 /** Assigning the page's own URL reloads it, and a new fragment changes nothing else. Any other navigation ends the run without a verdict. */
 export function createLocation({ url, app }: PageLoad, missing: MissingApis, reload: () => void): { href: string } {
   let current = url;
   const navigate = (next: URL): void => {
-    if (next.href.split("#")[0] !== current.href.split("#")[0])
-      endRun(
-        app,
-        `the page navigates to ${next.href}, and a simulated tab can only reload; leave that navigation out of the tested page`,
-      );
+    if (next.href.split("#")[0] !== current.href.split("#")[0]) refuseNavigation(app, next.href);
     if (next.href.includes("#")) current = next;
     else reload();
   };

@@ -7,7 +7,7 @@
 
 import { createHash } from "node:crypto";
 import { realpathSync, statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
 import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "../../common/cache.ts";
 import {
@@ -23,10 +23,12 @@ import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { workerGlobals, workerHandlers } from "../global-names.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
+import { siteFoldersOf } from "./html.ts";
 import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
 import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
-import { bundleWorkers, type NamedScripts } from "./workers.ts";
+import { checkConstants } from "./vite-config.ts";
+import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
   /** The global variables that each load has to itself. */
@@ -48,8 +50,9 @@ const [javaScript, typeScript] = [
   [".ts", ".mts", ".tsx"],
 ];
 
-function buildOptions(entry: string, { from, mode, isWorker }: ScriptOptions) {
-  const tsconfig = isPath(entry) ? referencedConfigOf(entry) : undefined;
+function buildOptions(entry: string, { from, mode, isWorker, html }: ScriptOptions) {
+  const main = (isWorker ? undefined : html?.main) ?? entry;
+  const tsconfig = isPath(main) ? referencedConfigOf(main) : undefined;
   return {
     ...(tsconfig !== undefined && { tsconfig }),
     entryPoints: [entry],
@@ -63,7 +66,7 @@ function buildOptions(entry: string, { from, mode, isWorker }: ScriptOptions) {
     target: "node20",
     conditions: ["module", mode],
     // A TypeScript file is preferred to what an earlier build has left beside it.
-    resolveExtensions: [...(isTypeScript(entry) ? [...typeScript, ...javaScript] : [...javaScript, ...typeScript]), ".json"],
+    resolveExtensions: [...(isTypeScript(main) ? [...typeScript, ...javaScript] : [...javaScript, ...typeScript]), ".json"],
     jsx: "automatic",
     define: {
       // For a browser, esbuild would assume a value, but the role's `env` decides it only in a run.
@@ -84,14 +87,22 @@ function buildOptions(entry: string, { from, mode, isWorker }: ScriptOptions) {
 /** `entry`: an absolute path, or the name of a package. @throws BundleError */
 export async function bundleScript(entry: string, given: ScriptOptions): Promise<ScriptBundle> {
   const options = { ...given, root: realpathSync.native(given.root), from: realpathSync.native(given.from) };
-  const named: NamedScripts = new Map();
-  const { program, hash, ...rest } = await bundleOne(entry, options, named);
+  const { root, html } = options;
+  const named = new NamedScripts(html?.base ?? "/", siteFoldersOf(html === undefined ? root : dirname(html.file)));
+  const { program, hash, inputs, ...rest } = await bundleOne(entry, options, named);
+  if (html !== undefined) await checkConstants(dirname(html.file), program.sources[program.entry]!.code);
+  for (const script of html?.document.scripts ?? []) if ("text" in script) findNamedScripts(script.text, script.file, root, named);
+  // A build names its chunks in strings, to preload them.
+  if (html !== undefined) for (const [url, file] of named) if (inputs.has(file) && url !== urlOfFile(file, root)) named.delete(url);
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
   const workers = await bundleWorkers(named, options.root, async (file) => {
     const { program, hash } = await bundleOne(file, ofWorker, named);
     return { program, hash };
   });
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
+  if (html !== undefined) hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
+  const folders = named.folders.slice(0, html === undefined ? 1 : 2).map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
+  const site = { base: named.base, folders };
   const name =
     hashes.length === 0
       ? hash
@@ -99,13 +110,13 @@ export async function bundleScript(entry: string, given: ScriptOptions): Promise
           .update([hash, ...hashes].join())
           .digest("hex")
           .slice(0, 16);
-  return { name: `${name}.code.json`, text: JSON.stringify({ ...program, workers }), ...rest };
+  return { name: `${name}.code.json`, text: JSON.stringify({ ...program, workers, site, document: html?.document }), ...rest };
 }
 
 /** `named` gets the scripts that its modules name. @throws BundleError */
 async function bundleOne(entry: string, options: ScriptOptions, named: NamedScripts) {
   const { root, from } = options;
-  const files = new ModuleFiles(root, named);
+  const files = new ModuleFiles(root, named, options.html);
   const { build } = await import("esbuild");
   const { metafile, outputFiles } = await build({
     ...buildOptions(entry, options),
@@ -128,7 +139,7 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
     // Roles may share an entry and differ in their bundles.
     sources: { [main]: { file: `${file}.${hash}.js`, kind: "script", isBundle: true, ...script } },
   };
-  return { program: packed, hash, entry: file, nodeUse: files.nodeUse };
+  return { program: packed, hash, inputs: new Set(Object.keys(paths).map((one) => resolve(from, one))), entry: file, nodeUse: files.nodeUse };
 }
 
 /** Parsing a bundle takes longer than building it. The cache has only the latest script for each `key`, because a script is large. */

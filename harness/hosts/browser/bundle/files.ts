@@ -12,12 +12,22 @@ import { readCode, readWithStandIns } from "../../nodejs/modules/sources.ts";
 import { moduleSyntax, withDecoratorMetadataCached } from "../../nodejs/modules/translate.ts";
 import { wasmAsModule } from "../../nodejs/modules/wasm-imports.ts";
 import { withGlobs } from "./glob.ts";
+import { codeOfHtml, type HtmlPage } from "./html.ts";
 import { emptyModule, substitute } from "./imports.ts";
 import { urlPathOf } from "./urls.ts";
 import { findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
 const isMedium = /\.(?:svg|png|jpe?g|gif|webp|avif|ico|woff2?|ttf|otf|mp[34]|wav|ogg|webm)$/;
+
+const needsPlugin = /\.(?:vue|svelte|astro|mdx)$/;
+
+/** What the import of a style sheet gives. In a CSS module, each class keeps its name. */
+function valueOfStyle(file: string, query: URLSearchParams): unknown {
+  if (query.has("inline")) return readCode(file).toString();
+  const classes = /\.module\.\w+$/.test(file) ? readCode(file).toString().match(/(?<=\.)[a-z_][\w-]*/gi) : null;
+  return Object.fromEntries((classes ?? []).map((name) => [name, name]));
+}
 
 export class ModuleFiles {
   readonly plugin: Plugin = {
@@ -26,12 +36,14 @@ export class ModuleFiles {
   };
   private readonly root: string;
   private readonly named: NamedScripts;
+  private readonly html: HtmlPage | undefined;
   private readonly resolver = new Resolver();
   private readonly facts = new Set<string>();
   private usesNode = false;
 
   /** `root`: the real path of the project's folder. `named` gets the scripts that the files name. */
-  constructor(root: string, named: NamedScripts) {
+  constructor(root: string, named: NamedScripts, html?: HtmlPage) {
+    this.html = html;
     this.named = named;
     this.root = root;
   }
@@ -43,6 +55,11 @@ export class ModuleFiles {
 
   private async load({ path: file, suffix, pluginData }: OnLoadArgs): Promise<OnLoadResult> {
     if (isOfUser(file)) reportPaths([file]);
+    if (file === this.html?.file) {
+      const contents = codeOfHtml(this.html, suffix);
+      if (suffix !== "") this.scan(contents, file);
+      return { contents };
+    }
     const query = new URLSearchParams(suffix);
     const url = JSON.stringify(urlPathOf(toSimulatedPath(file, this.root)));
     if (query.has("worker") || query.has("sharedworker")) return { contents: this.workerModule(file, query) };
@@ -50,7 +67,11 @@ export class ModuleFiles {
     if (query.has("raw")) return { contents: readCode(file).toString(), loader: "text" };
     // As JSON, a value serves both `import` and `require`.
     if (query.has("url") || isMedium.test(file)) return { contents: url, loader: "json" };
-    if (isStyle.test(file)) return { contents: "module.exports = {};" };
+    if (isStyle.test(file)) return { contents: `module.exports = ${JSON.stringify(valueOfStyle(file, query))};` };
+    if (needsPlugin.test(file)) {
+      const advice = 'run `vite build --sourcemap`, and name its output in `page`, such as "./dist/index.html"';
+      throw new BundleError(`${relative(process.cwd(), file)}: this cannot be bundled without a plugin; ${advice}`);
+    }
     if (/\.(?:json|txt)$/.test(file)) return { contents: readCode(file), loader: "default" };
     if (file.endsWith(".node")) return { contents: 'throw new Error("a page cannot load a native add-on");' };
     if (file.endsWith(".wasm")) {
@@ -62,7 +83,10 @@ export class ModuleFiles {
     const text = await withGlobs(this.readScript(file), { file, loader, root: this.root });
     // A substitute need not have the exports that the page never uses.
     const isPartial = pluginData === substitute && moduleSyntax.test(text);
-    return { contents: isPartial ? `${text}\nexport * from "${emptyModule}";` : text, loader };
+    if (isPartial) return { contents: `${text}\nexport * from "${emptyModule}";`, loader };
+    // esbuild may take a file without imports and exports for CommonJS, which is not strict.
+    const isBare = isOfUser(file) && pluginData !== substitute && !/\.c[jt]s$/.test(file) && !/\b(?:exports?|module|require)\b/.test(text);
+    return { contents: isBare ? `${text}\nexport {};` : text, loader };
   }
 
   /** As in Vite, the default export is a constructor, or with `&url` the URL. */
@@ -72,6 +96,12 @@ export class ModuleFiles {
     if (query.has("url")) return `export default ${JSON.stringify(url)};`;
     const create = `new ${query.has("worker") ? "Worker" : "SharedWorker"}(${JSON.stringify(url)}, { type: "module", name: options?.name })`;
     return `export default function WorkerWrapper(options) { return ${create}; }`;
+  }
+
+  /** For an inline module. */
+  private scan(text: string, file: string): void {
+    findNamedScripts(text, file, this.root, this.named);
+    for (const name of factNamesIn(text)) this.facts.add(name);
   }
 
   private readScript(file: string): string {

@@ -56,6 +56,9 @@ export function toScript(code: string, map: string, paths: Paths, folder: string
       delayImport(node, wrappers, text);
       replaceSearchForGlobal(node, text);
     },
+    ThisExpression(node, _, path) {
+      replaceImplicitGlobal(node, path as AnyNode[], text);
+    },
     NewExpression(node) {
       replaceSearchForGlobal(node, text);
       markFileUrl(node, text);
@@ -150,4 +153,12 @@ function replaceSearchForGlobal(call: CallExpression | NewExpression, text: Mapp
   if (callee.type !== "Identifier" || !/^Function\d*$/.test(callee.name) || body?.type !== "Literal" || more !== undefined)
     return;
   if (/^\s*return this;?\s*$/.test(String(body.value))) text.replace(call, `${helpers}.returnThis()`);
+}
+
+/** In CommonJS that is not strict, `(function () { return this; })()` would give it too. In strict code, `this` stays undefined. */
+function replaceImplicitGlobal(node: AnyNode, path: readonly AnyNode[], text: MappedText): void {
+  const at = path.findLastIndex(({ type }) => /^(?:Function|Class)/.test(type));
+  const call = path[at - 1];
+  if (path[at]?.type === "FunctionExpression" && call?.type === "CallExpression" && call.callee === path[at])
+    text.replace(node, `(this && ${helpers}.returnThis()())`);
 }

@@ -1,6 +1,7 @@
 /** The URLs of a page's files, for `?url` and `import.meta.url`. They keep the folders, so a URL relative to a module names the file beside it. */
 
 import { unescape as unescapeUrl } from "node:querystring";
+import type { PackedProgram } from "../../nodejs/modules/bundle.ts";
 
 /** `path`: as the program sees it. As in Vite, the folder `public` is the top of the site. */
 export function urlPathOf(path: string): string {
@@ -12,4 +13,14 @@ export function pathOfUrl(pathname: string): string | undefined {
   if (!pathname.startsWith("/assets/")) return undefined;
   const path = unescapeUrl(pathname).replace("/assets", "/app");
   return /\0|[/\\]\.\.(?:[/\\]|$)/.test(path) ? undefined : path;
+}
+
+/** The files that the site of a page may have at this path of a URL, such as those in `public`. The top of the site is its HTML file. */
+export function pathsInSite({ site, document, entry }: PackedProgram, pathname: string): string[] {
+  if (site === undefined || !pathname.startsWith(site.base)) return [];
+  const path = unescapeUrl(pathname.slice(site.base.length));
+  if (path === "") return document === undefined ? [] : [entry];
+  // A server does not serve hidden files, such as .env.
+  if (/\0|(?:^|[/\\])\.(?!well-known\/)/.test(path)) return [];
+  return site.folders.map((folder) => `${folder}/${path}`);
 }

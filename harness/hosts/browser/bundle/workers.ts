@@ -14,7 +14,17 @@ import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulat
 import { urlPathOf } from "./urls.ts";
 
 /** By the path of a URL: the file. */
-export type NamedScripts = Map<string, string>;
+export class NamedScripts extends Map<string, string> {
+  /** The path at which the site's `folders` are served. */
+  readonly base: string;
+  readonly folders: readonly string[];
+
+  constructor(base: string, folders: readonly string[]) {
+    super();
+    this.base = base;
+    this.folders = folders;
+  }
+}
 
 const besideModule =
   /new\s+URL\(\s*(?:\/\*[^*]*\*\/\s*)?(["'`])([^"'`\s]+\.[cm]?[jt]sx?)(?:\?[^"'`]*)?\1\s*,\s*(?:""\s*\+\s*)?import\.meta\.url/g;
@@ -32,8 +42,9 @@ export function findNamedScripts(text: string, file: string, root: string, found
     if (script !== undefined) found.set(url, realpathSync.native(script));
   };
   const addOfSite = (name: string): void => {
-    const url = new URL(name, "http://site/").pathname;
-    add(url, [join(root, "public", url), join(root, url)]);
+    const url = new URL(name, `http://site${found.base}`).pathname;
+    const path = url.startsWith(found.base) ? url.slice(found.base.length) : url;
+    add(url, found.folders.map((folder) => join(folder, path)));
   };
   const addBeside = (name: string): void => {
     const other = resolve(dirname(file), name);

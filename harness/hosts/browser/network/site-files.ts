@@ -10,7 +10,7 @@ import type { AppProcess } from "../../nodejs/app-process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
-import { pathOfUrl } from "../bundle/urls.ts";
+import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
 import { Body, BodyFeed } from "./body.ts";
 import type { Call } from "./call.ts";
 import { createResponse } from "./response.ts";
@@ -57,8 +57,15 @@ const pathOf = (scope: Scope, url: URL): string | undefined =>
 
 /** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
 export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
-  const path = pathOf(scope, url);
-  return path === undefined ? undefined : sites.get(scope.app)?.code.fileAt(path);
+  const code = sites.get(scope.app)?.code;
+  if (code === undefined || url.origin !== scope.url.origin) return undefined;
+  for (const path of [pathOfUrl(url.pathname) ?? [], pathsInSite(code.packed, url.pathname)].flat()) {
+    const { entry, document } = code.packed;
+    // The entry's path stands for its bundle.
+    const bytes = path === entry && document !== undefined ? Buffer.from(document.html) : code.fileAt(path);
+    if (bytes !== undefined) return bytes;
+  }
+  return undefined;
 }
 
 /** Whether the URL was made from `import.meta.url`. If so, its file is observed as missing. */
@@ -80,7 +87,7 @@ export function fetchSiteFile(scope: NetworkScope, { url, method, signal }: Call
   const body = new Body(feed);
   if (bytes !== undefined && method === "GET") feed.add(bytes);
   feed.end(true);
-  const type = contentTypeOf(url.pathname) ?? "application/octet-stream";
+  const type = contentTypeOf(url.pathname.replace(/\/$/, "/index.html")) ?? "application/octet-stream";
   const head =
     bytes === undefined
       ? { status: 404, statusText: "Not Found", headers: {} }

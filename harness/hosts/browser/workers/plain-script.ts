@@ -17,7 +17,7 @@ import { endRun } from "../../nodejs/builtins/refused.ts";
 import { moduleSyntax } from "../../nodejs/modules/translate.ts";
 import { noteSource } from "../../nodejs/places.ts";
 import { hiddenGlobals } from "../global-names.ts";
-import type { WorkerScope } from "./scope.ts";
+import type { PageLoad } from "../page-load.ts";
 
 type Share = (name: string, get: () => unknown, set: (value: unknown) => void, isVar: boolean) => void;
 
@@ -83,7 +83,7 @@ function compile(text: string, file: string, isModule: boolean): Compiled {
 }
 
 /** `file`: its name in stack traces. */
-export function runPlainScript({ load, global }: WorkerScope, text: string, file: string, type: "classic" | "module"): unknown {
+export function runPlainScript({ load, global }: { readonly load: PageLoad; readonly global: object }, text: string, file: string, type: "classic" | "module"): unknown {
   if (type === "module" && moduleSyntax.test(text))
     endRun(load.app, "a worker's script from a blob or a data URL has `import` or `export`; put the script into a file");
   const key = [type, file, text].join("\0");

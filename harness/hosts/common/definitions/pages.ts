@@ -9,9 +9,10 @@ import type { AppRole } from "./roles.ts";
 export interface PageRole extends Pick<AppRole, "env" | "replace"> {
   /**
    * The page's script, relative to the file that defines the app. Its imports are resolved in the same way as by a bundler for
-   * browsers.
+   * browsers. With an HTML file, the page has a DOM. A list such as `["./index.html", "./glue.ts"]` adds scripts to that file, which run
+   * before or after its own modules, in the order of the list.
    */
-  readonly page: string;
+  readonly page: string | readonly string[];
   /** The number of browser profiles. The tabs of one profile share its storage, cookies, locks, channels and network. Default: 1. */
   readonly profiles?: number;
   /** The number of tabs in each profile. Default: 1. */

@@ -46,6 +46,16 @@ export interface PackedProgram extends Packed {
   readonly pageGlobals?: readonly string[];
   /** Set for the script of a page: the scripts that it may run as workers, by the paths of their URLs. */
   readonly workers?: Readonly<Record<string, PackedWorker>>;
+  /** Set for the script of a page: the folders that are served at the path `base`, as the program sees them. */
+  readonly site?: { readonly base: string; readonly folders: readonly string[] };
+  /** Set for a page that is an HTML file. */
+  readonly document?: PackedDocument;
+}
+
+export interface PackedDocument {
+  readonly html: string;
+  /** Its classic scripts. One that is no file of the project has only its URL. */
+  readonly scripts: readonly ({ readonly text: string; readonly file: string } | { readonly url: string })[];
 }
 
 /** A bundle, a script that needs no bundler, or why the file cannot be bundled. `hash` differs for different code. */

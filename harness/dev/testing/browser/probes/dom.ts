@@ -1,0 +1,85 @@
+/** A page that prints what its DOM does, and the lines that Chromium prints for it. dom.browser.ts keeps those correct. */
+
+export const domFiles: Readonly<Record<string, string>> = {
+  "index.html": `<!doctype html>
+    <html><head><title>Probe</title>
+      <script>var fromInline = document.readyState; function greet(text) { console.log("attribute", text); }</script>
+      <script src="/classic.js"></script>
+      <script type="application/json">{ "isData": true }</script>
+      <script type="module">console.log("inline module", (function () { return this; })() === undefined);</script>
+    </head><body>
+      <form><input name="item" value="a" /><label><input type="checkbox" name="done" /><b>done</b></label><button><i>Add</i></button></form>
+      <a href="/other"><u>link</u></a><p onclick="greet(this.localName)"></p><details><summary>more</summary></details>
+      <script type="module" src="/main.js"></script>
+    </body></html>`,
+  "public/classic.js": "let fromFile = fromInline;",
+  "public/data.json": '{ "public": true }',
+  "main.js": `const $ = (selector) => document.querySelector(selector);
+    const log = (...values) => console.log(values.join(" "));
+    const next = (target, type) => new Promise((resolve) => target.addEventListener(type, resolve, { once: true }));
+    log("classic", window.fromInline, fromFile, document.readyState, document.title);
+    log("identity", $("p").ownerDocument === document, document.defaultView === window, $("p") instanceof EventTarget);
+    const order = [];
+    for (const [name, target] of Object.entries({ window, document, body: document.body, p: $("p") }))
+      for (const capture of [false, true])
+        target.addEventListener("ping", (event) => order.push(name + event.eventPhase + (event.currentTarget === target)), capture);
+    $("p").dispatchEvent(new CustomEvent("ping", { bubbles: true }));
+    log("phases", order);
+    $("p").click();
+    $("form").onsubmit = (event) => (log("submit", event.submitter.localName, new URLSearchParams(new FormData(event.target))), false);
+    $("b").click();
+    $("i").click();
+    $("summary").click();
+    log("details", $("details").open);
+    document.addEventListener("click", (event) => event.preventDefault(), { once: true });
+    $("u").click();
+    log("prevented", location.pathname);
+    addEventListener("error", (event) => (event.preventDefault(), log("error", event.error.message)));
+    $("p").addEventListener("boom", () => { throw new Error("boom"); });
+    $("p").dispatchEvent(new Event("boom"));
+    const old = document.createEvent("CustomEvent");
+    old.initCustomEvent("old", true, true, 7);
+    document.addEventListener("old", (event) => log("old", event.detail, window.event === event));
+    $("p").dispatchEvent(old);
+    $("input").focus();
+    log("focus", document.activeElement.name);
+    document.cookie = "a=1";
+    log("cookie", document.cookie, document.visibilityState);
+    new MutationObserver((records) => log("mutation", records.length)).observe($("p"), { childList: true });
+    $("p").append("text");
+    customElements.define("x-item", class extends HTMLElement { connectedCallback() { log("connected"); } });
+    document.body.append(document.createElement("x-item"));
+    addEventListener("load", async () => {
+      log("load", document.readyState, await (await fetch("/data.json")).text());
+      history.pushState({ n: 1 }, "", "/list/1");
+      history.pushState({ n: 2 }, "", "2");
+      log("route", location.pathname, document.URL);
+      history.back();
+      log("back", location.pathname, (await next(window, "popstate")).state.n, location.pathname);
+      location.hash = "top";
+      log("hash", (await next(window, "hashchange")).newURL);
+      log("end");
+    });`,
+};
+
+export const domLines: readonly string[] = [
+  "inline module true",
+  "classic loading loading interactive Probe",
+  "identity true true true",
+  "phases window1true,document1true,body1true,p2true,p2true,body3true,document3true,window3true",
+  "attribute p",
+  "submit button item=a&done=on",
+  "details true",
+  "prevented /",
+  "error boom",
+  "old 7 true",
+  "focus item",
+  "cookie a=1 visible",
+  "connected",
+  "mutation 1",
+  'load complete { "public": true }',
+  "route /list/2 https://app.test/list/2",
+  "back /list/2 1 /list/1",
+  "hash https://app.test/list/1#top",
+  "end",
+];

@@ -1,0 +1,90 @@
+/**
+ * Reads a page that is an HTML file, either the source of a Vite project or the output of a build.
+ *
+ * Its modules and the scripts that the role lists beside it become one bundle, whose entry only imports them in their order. Classic scripts
+ * declare global variables, so they stay as they are, and run before the bundle.
+ */
+
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { unescape as unescapeUrl } from "node:querystring";
+import { type DefaultTreeAdapterTypes, parse } from "parse5";
+import { reportPaths } from "../../common/inputs.ts";
+import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts";
+import { isScriptType } from "../dom/limits.ts";
+
+export interface HtmlPage {
+  /** The real path of the HTML file. */
+  readonly file: string;
+  readonly document: PackedDocument;
+  /** What the bundle imports. An inline module is the HTML file with a query. */
+  readonly modules: readonly string[];
+  /** The first module of the app, whose tsconfig.json counts. */
+  readonly main: string | undefined;
+  /** By the query: the code of each inline module, on the lines that it has in the file. */
+  readonly inline: ReadonlyMap<string, string>;
+  /** The path of the page's URL up to its last slash, at which the folder of the file is served. */
+  readonly base: string;
+}
+
+type Element = DefaultTreeAdapterTypes.Element;
+
+export const isHtml = (name: string): boolean => /\.html?$/.test(name);
+const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+
+function scriptsIn(node: DefaultTreeAdapterTypes.Node): Element[] {
+  if (node.nodeName === "script") return [node as Element];
+  return "childNodes" in node ? node.childNodes.flatMap(scriptsIn) : [];
+}
+
+/** The folders whose files are served at the base of a page, the first of which wins. `folder`: that of its HTML file. */
+export const siteFoldersOf = (folder: string): string[] => [join(folder, "public"), folder];
+
+/** `files`: what the role lists, of which one is HTML. `url`: that of the page. @throws BundleError */
+export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
+  const at = files.findIndex(isHtml);
+  const file = realpathSync.native(files[at]!);
+  reportPaths([file]);
+  const html = readFileSync(file, "utf8");
+  const { origin, pathname: base } = new URL(".", url);
+  const [modules, inline, scripts] = [[] as string[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
+  for (const { attrs, childNodes, sourceCodeLocation } of scriptsIn(parse(html, { sourceCodeLocationInfo: true }))) {
+    const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
+    if (!isScriptType(type) || nomodule !== undefined) continue;
+    const line = sourceCodeLocation!.startTag!.endLine;
+    if (src === undefined) {
+      const text = "\n".repeat(line - 1) + ((childNodes[0] as { value?: string } | undefined)?.value ?? "");
+      if (type !== "module") scripts.push({ text, file });
+      else modules.push(`${file}?script=${inline.size}`), inline.set(`?script=${inline.size}`, text);
+      continue;
+    }
+    const address = URL.canParse(src, url) ? new URL(src, url) : undefined;
+    if (address?.origin !== origin) {
+      scripts.push({ url: src });
+      continue;
+    }
+    const path = unescapeUrl(address.pathname);
+    // The source of a Vite project leaves the base out.
+    const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
+    const found = siteFoldersOf(dirname(file)).flatMap((folder) => names.map((name) => join(folder, name))).find(isFile);
+    if (found === undefined && type === "module") {
+      const advice = 'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"';
+      throw new BundleError(`${relative(process.cwd(), file)}:${line}: there is no file for the script "${src}"; ${advice}`);
+    }
+    // The app's server may generate a classic script.
+    if (found === undefined) scripts.push({ url: src });
+    else if (type === "module") modules.push(found);
+    else {
+      reportPaths([found]);
+      scripts.push({ text: readFileSync(found, "utf8"), file: found });
+    }
+  }
+  const main = modules.find((one) => !one.startsWith(file));
+  return { file, document: { html, scripts }, modules: files.toSpliced(at, 1, ...modules), main, inline, base };
+}
+
+/** The code of the bundle's entry, or of an inline module. A module that is only imported would be left out by `sideEffects: false`. */
+export function codeOfHtml({ modules, inline }: HtmlPage, query: string): string {
+  const imports = modules.map((name, i) => `import * as module${i} from ${JSON.stringify(name)}; Object.keys(module${i});`);
+  return query === "" ? imports.join(" ") : `${inline.get(query)}\nexport {};`;
+}

@@ -1,0 +1,44 @@
+/** The configuration of Vite is a program, which seedquake does not run. A page that needs its constants would throw a ReferenceError. */
+
+import { existsSync, readFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { type AnyNode, parse } from "acorn";
+import { simple } from "acorn-walk";
+import escapeRegExp from "escape-string-regexp";
+import { reportPaths } from "../../common/inputs.ts";
+import { BundleError } from "../../nodejs/modules/bundle.ts";
+
+/** What projects define only to imitate what a simulated page has already. */
+const provided = /^(?:global|process|process\.env|process\.env\.NODE_ENV|import\.meta\.vitest)$/;
+
+function keyOf(node: AnyNode): string | undefined {
+  if (node.type !== "Property" || node.computed) return undefined;
+  return node.key.type === "Identifier" ? node.key.name : String((node.key as { value?: unknown }).value);
+}
+
+async function definedIn(file: string): Promise<string[]> {
+  const { transform } = await import("esbuild");
+  const code = await transform(readFileSync(file, "utf8"), { loader: "ts", target: "node20" }).catch(() => undefined);
+  const names: string[] = [];
+  simple(parse(code?.code ?? "", { ecmaVersion: "latest", sourceType: "module" }), {
+    Property(node) {
+      if (keyOf(node) === "define" && node.value.type === "ObjectExpression")
+        names.push(...node.value.properties.flatMap((one) => keyOf(one) ?? []));
+    },
+  });
+  return names.filter((name) => !provided.test(name));
+}
+
+/** `folder`: that of the HTML file. `code`: the page's bundle. @throws BundleError if it uses a constant of `define` */
+export async function checkConstants(folder: string, code: string): Promise<void> {
+  const file = ["ts", "js", "mts", "mjs"].map((ending) => join(folder, `vite.config.${ending}`)).find(existsSync);
+  if (file === undefined) return;
+  reportPaths([file]);
+  // The role's `env` can give the values of variables.
+  const isUsed = (name: string): boolean => !name.includes(".env.") && new RegExp(`(?<![\\w$.])${escapeRegExp(name)}(?![\\w$])`).test(code);
+  const isAssigned = (name: string): boolean => new RegExp(`\\.${escapeRegExp(name)} = `).test(code);
+  const name = (await definedIn(file)).find((one) => isUsed(one) && !isAssigned(one));
+  if (name === undefined) return;
+  const advice = `run \`vite build --sourcemap\` and name its output in \`page\`, or assign globalThis.${name} in a script that \`page\` lists first`;
+  throw new BundleError(`${relative(process.cwd(), file)} defines ${name}, which the page uses, and seedquake does not run that file; ${advice}`);
+}

@@ -1,0 +1,105 @@
+/** Pages that are HTML files. */
+
+import { expect, it, vi } from "vitest";
+import { domFiles, domLines } from "../../../dev/testing/browser/probes/dom.ts";
+import { type PageRun, runPage, runPages } from "../testing/pages.ts";
+
+vi.setConfig({ testTimeout: 300_000 });
+
+/** `page` runs after an HTML file with this body. */
+const withHtml = (page: string, body = "<p></p>", more: Partial<PageRun> = {}): PageRun => ({
+  page,
+  ...more,
+  role: { page: ["./index.html", "./page.js"], ...more.role },
+  files: { "index.html": `<!doctype html>\n<body>${body}</body>`, ...more.files },
+});
+
+const outcomeOf = async (options: PageRun): Promise<string> =>
+  runPage(options).then(
+    ({ run: { trace: _, ...result } }) => JSON.stringify(result),
+    (error: Error) => error.message,
+  );
+
+it("does what Chromium does", async () => {
+  const { lines } = await runPage({ page: "", role: { page: "./index.html" }, files: domFiles });
+  expect(lines("tab")).toEqual(domLines);
+});
+
+it("runs the listed scripts around the app's modules, all in strict mode", async () => {
+  const print = (name: string): string => `console.log("${name}", (function () { return this; })() === undefined);`;
+  const files = {
+    "package.json": '{ "type": "module", "sideEffects": false }',
+    "before.js": print("before"),
+    "lib/package.json": "{}",
+    "lib/app.js": print("app"),
+    "lib/sloppy.cjs": "exports.global = (function () { return this; })();",
+  };
+  const page = `import { global } from "./lib/sloppy.cjs"; ${print("glue")} console.log(global === window);`;
+  const role = { page: ["./before.js", "./index.html", "./page.js"] };
+  const { lines } = await runPage(withHtml(page, '<script type="module" src="/lib/app.js"></script>', { files, role }));
+  expect(lines("tab")).toEqual(["before true", "app true", "glue true", "true"]);
+});
+
+it("shares no prototypes between loads, and keeps the route over a reload", async () => {
+  const page = `console.log(Element.prototype.mark, location.pathname, history.state, history.length);
+    Element.prototype.mark = 1;
+    if (location.pathname === "/") { history.pushState(5, "", "/list"); location.reload(); }`;
+  for (const { lines } of await runPages(withHtml(page, "", { seeds: 2 })))
+    expect(lines("tab")).toEqual(["undefined / null 1", "undefined /list 5 2"]);
+});
+
+it("keeps visibility, storage events and the simulated clock", async () => {
+  const page = `document.onvisibilitychange = () => console.log(document.visibilityState);
+    addEventListener("storage", (event) => console.log(event.key, event instanceof Event));
+    if (process.env.HOSTNAME === "tab2") setTimeout(() => localStorage.setItem("key", "1"), 100);
+    setTimeout(() => console.log(new MouseEvent("click").timeStamp === performance.now()), 200);`;
+  const { lines } = await runPage(withHtml(page, "", { role: { tabs: 2 }, faults: [{ hide: "tab1", at: "1s", for: "500ms" }] }));
+  expect(lines("tab1")).toEqual(["key true", "true", "hidden", "visible"]);
+});
+
+it("gives the values of CSS modules and of variables in the HTML, and serves no hidden file", async () => {
+  const page = `import styles from "./a.module.css";
+    console.log(styles.big, document.querySelector("p").textContent);
+    for (const path of ["/", "/.env"]) console.log((await fetch(path)).headers.get("content-type"));`;
+  const server = 'import http from "node:http"; http.createServer((_, response) => response.end()).listen(3000);';
+  const files = { "a.module.css": ".big { margin: 0.5em }", ".env": "VITE_NAME=list" };
+  const { lines } = await runPage(withHtml(`await new Promise((done) => setTimeout(done, 500)); ${page}`, "<p>%VITE_NAME%</p>", { files, server }));
+  expect(lines("tab")).toEqual(["big list", "text/html", "null"]);
+});
+
+it.each([
+  ["a link", 'document.querySelector("a").click();', '<a href="/other">a</a>', "navigates to https://app.test/other"],
+  ["a form", 'document.querySelector("button").click();', "<form method=post><button></button></form>", "navigates to"],
+  ["a new window", 'open("/other");', "", "navigates to https://app.test/other"],
+  ["a script of another site", "", '<script src="https://cdn.test/a.js"></script>', "script element for https://cdn.test/a.js"],
+  ["a new script", 'document.body.append(Object.assign(document.createElement("script"), { src: "/a" }));', "", "adds a script"],
+  ["a frame", "", '<iframe src="/frame"></iframe>', "has an iframe for https://app.test/frame"],
+  ["a missing method", "document.body.showPopover();", "", "needs HTMLElement.showPopover"],
+  ["a layout", 'if (document.body.offsetHeight === 0) throw new Error("no rows");', "", "has no layout"],
+  ["an error of the library", 'document.querySelector("p::");', "", "the simulated DOM has thrown"],
+])("blames no page for %s", async (_, page, body, message) => {
+  const outcome = await outcomeOf(withHtml(page, body));
+  expect(outcome).toContain(message);
+  expect(outcome).not.toContain('"violation":{');
+});
+
+it("passes a page that only measures an element, and blames one that throws", async () => {
+  const measuring = await outcomeOf(withHtml("document.body.getBoundingClientRect();"));
+  expect(measuring).toContain("what a page does with getBoundingClientRect");
+  expect(measuring).not.toContain("dom-limit");
+  expect(await outcomeOf(withHtml("document.body.onclick = () => missing(); document.body.click();"))).toContain('"violation":{');
+});
+
+it.each<[string, PageRun, string]>([
+  ["a missing module", withHtml("", '<script type="module" src="/no.js"></script>'), 'index.html:2: there is no file for the script "/no.js"'],
+  ["a list without HTML", { page: "", role: { page: ["./page.js", "./page.js"] } }, "exactly one HTML file"],
+  ["a missing build", { page: "", role: { page: "./dist/index.html" } }, "build the app first"],
+  ["a component of Vue", withHtml('import "./App.vue";', "", { files: { "App.vue": "" } }), "vite build --sourcemap"],
+  [
+    "a constant of Vite's configuration",
+    withHtml("console.log(__VERSION__);", "", { files: { "vite.config.ts": "export default { define: { __VERSION__: '1' } };" } }),
+    "vite.config.ts defines __VERSION__",
+  ],
+])("explains %s", async (_, options, message) => {
+  await expect(runPage(options)).rejects.toThrow(message);
+});

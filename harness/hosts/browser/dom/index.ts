@@ -1,0 +1,120 @@
+/**
+ * The DOM of a page that is an HTML file. happy-dom provides the nodes, and the simulation keeps all that involves time, storage or the
+ * network. So the page's window stays the simulated one, and gets only the library's document, its classes and a few functions.
+ */
+
+import { eventClass } from "../../nodejs/events.ts";
+import { publishAccessor } from "../../nodejs/globals.ts";
+import type { PackedDocument } from "../../nodejs/modules/bundle.ts";
+import { equipDocument, type PageDocument } from "../apis/surroundings.ts";
+import type { MissingApis } from "../missing-apis.ts";
+import { serveFilesOf } from "../network/site-files.ts";
+import type { PageLoad } from "../page-load.ts";
+import { isStandard } from "../standard-names.ts";
+import { runPlainScript } from "../workers/plain-script.ts";
+import { joinEvents } from "./events.ts";
+import { type Library, type Loose, openLibrary } from "./library.ts";
+import { noteLack, watchLimits } from "./limits.ts";
+import { typesLacking } from "./member-names.ts";
+import { joinNavigation } from "./navigation.ts";
+
+/** The library has further globals, which either do nothing or bypass the simulation. They stay missing. */
+const ofLibrary = `Animation AnimationEvent AnimationTimeline Attr CharacterData ClipboardEvent Comment CustomElementRegistry
+  DataTransfer DataTransferItem DataTransferItemList Document DocumentFragment DocumentTimeline DocumentType Element FileList
+  FocusEvent HashChangeEvent History Image InputEvent IntersectionObserver KeyboardEvent KeyframeEffect Location MediaList
+  MediaQueryListEvent MouseEvent MutationObserver MutationRecord NamedNodeMap Node NodeFilter NodeIterator NodeList PointerEvent
+  PopStateEvent ProcessingInstruction RadioNodeList Range ResizeObserver Screen Selection ShadowRoot SubmitEvent Text Touch
+  TouchEvent TreeWalker UIEvent ValidityState WheelEvent XMLDocument XMLSerializer CSS blur customElements focus getComputedStyle
+  getSelection history innerHeight innerWidth matchMedia open outerHeight outerWidth pageXOffset pageYOffset screen screenLeft
+  screenTop screenX screenY scroll scrollBy scrollTo scrollX scrollY`.split(/\s+/);
+
+export interface Dom {
+  readonly document: PageDocument;
+  readonly location: { href: string };
+  /** Parses the HTML, and runs its classic scripts. Call it when the window is complete, before the modules. */
+  start(): void;
+}
+
+/** Node's class, which `fetch` can send, with the library's reading of a form. */
+function createFormData({ inner }: Library): unknown {
+  return new Proxy(FormData, {
+    construct(_, [form, submitter]: Loose[], type) {
+      const data = Reflect.construct(FormData, [], type) as FormData;
+      if (form === undefined) return data;
+      for (const [name, value] of new inner.FormData(form, submitter)) if (typeof value === "string") data.append(name, value);
+      for (const { type, name, disabled, files } of form.elements)
+        if (type === "file" && name !== "" && !disabled)
+          for (const file of files.length === 0 ? [new File([], "")] : files) data.append(name, file);
+      return data;
+    },
+  });
+}
+
+function globalsOf(library: Library, window: object): Record<string, unknown> {
+  const { inner } = library;
+  const classes = Object.keys(inner).filter((name) => /^(?:HTML|SVG|CSS|DOM)/.test(name) && isStandard("window", name));
+  const globals = Object.fromEntries([...classes, ...ofLibrary].map((name) => [name, inner[name]]));
+  const { UIEvent, MouseEvent } = inner;
+  const events = {
+    CompositionEvent: eventClass("CompositionEvent", { data: "" }, UIEvent),
+    DragEvent: eventClass("DragEvent", { dataTransfer: null }, MouseEvent),
+    TransitionEvent: eventClass("TransitionEvent", { propertyName: "", elapsedTime: 0, pseudoElement: "" }),
+  };
+  return { ...globals, ...events, frames: window, length: 0, FormData: createFormData(library) };
+}
+
+/** A prototype for all nodes, which notes the reads of standard members that the library lacks. */
+function watchMembers({ inner }: Library, missing: MissingApis, base: object): object {
+  return new Proxy(Object.create(base) as object, {
+    get(target, name, node) {
+      if (typeof name === "string" && !(name in target)) {
+        if (node === inner.document) missing.noteRead("document", name);
+        else for (const type of typesLacking(name)) if (node instanceof inner[type]) missing.noteAbsent(type, name);
+      }
+      return Reflect.get(target, name, node) as unknown;
+    },
+  });
+}
+
+/** `window`: the page's global object, which has its timers and its `EventTarget` already. `reload`: what `location.reload` does. */
+export function openDom(load: PageLoad, window: Loose, missing: MissingApis, page: PackedDocument, reload: () => void): Dom {
+  const library = openLibrary(window, load.url.href);
+  const { inner } = library;
+  const { document, location } = inner;
+  const { requestAnimationFrame, setTimeout, clearTimeout } = window;
+  Object.assign(inner, {
+    queueMicrotask,
+    requestAnimationFrame: (run: unknown) => requestAnimationFrame(run),
+    setTimeout: (...args: unknown[]) => setTimeout(...args),
+    clearTimeout: (id: unknown) => clearTimeout(id),
+  });
+  const run = (text: string, file: string): unknown => {
+    const known = new Set(Object.keys(window));
+    try {
+      return runPlainScript({ load, global: window }, text, file, "classic");
+    } finally {
+      // Modules see what the script has declared.
+      for (const name of Object.keys(window)) if (!known.has(name) && Object.getOwnPropertyDescriptor(window, name)!.get) publishAccessor(load.app, name, window);
+    }
+  };
+  const evaluate = (code: string): unknown => {
+    run(`this.__handler = ${code};`, "attribute.js");
+    return window.__handler;
+  };
+  joinEvents(library, window, watchMembers(library, missing, window.EventTarget.prototype), evaluate);
+  joinNavigation(load, library, reload);
+  Object.defineProperty(document, "readyState", { value: "loading", writable: true, configurable: true });
+  equipDocument(document, load, window);
+  Object.assign(window, globalsOf(library, window));
+  const start = (): void => {
+    const { env } = load.app;
+    serveFilesOf(load.app, load.site!);
+    document.write(page.html.replace(/%(\w+)%/g, (text, name: string) => env[name] ?? text));
+    watchLimits(load, library, window);
+    for (const script of page.scripts)
+      if ("url" in script) noteLack(load, `has a script element for ${script.url}, which is no file of the project and does not run`);
+      else load.app.attempt(() => void run(script.text, script.file));
+    document.readyState = "interactive";
+  };
+  return { document, location, start };
+}
