@@ -411,7 +411,12 @@ function nextSteps(
     installs,
     last,
     build,
-  }: { readonly isNew: boolean; readonly installs: boolean; readonly last: keyof typeof lastSteps | undefined; readonly build: string | undefined },
+  }: {
+    readonly isNew: boolean;
+    readonly installs: boolean;
+    readonly last: keyof typeof lastSteps | undefined;
+    readonly build: string | undefined;
+  },
 ): string[] {
   const way = relative(process.cwd(), target);
   const commands = last === undefined ? [] : [lastSteps[last], ...(last === "run" || last === "example" ? [timedSearch] : [])];

@@ -93,7 +93,9 @@ it("names the source lines of a built chunk and of a built worker", () => {
 it.each(["react-ts", "vue"])("init gives the template %s a scenario that passes", (template) => {
   const project = fromTemplate(template);
   const manifest = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
-  writeFiles(project, { "package.json": JSON.stringify({ ...manifest, devDependencies: { ...manifest.devDependencies, seedquake: "*" } }) });
+  writeFiles(project, {
+    "package.json": JSON.stringify({ ...manifest, devDependencies: { ...manifest.devDependencies, seedquake: "*" } }),
+  });
   const { out } = processOf(project, ["init"]);
   expect(out).toContain("added to package.json: devDependencies.@testing-library/dom");
   expect(out.includes("npx vite build --sourcemap")).toBe(template === "vue");

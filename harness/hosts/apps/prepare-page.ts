@@ -53,7 +53,9 @@ export async function preparePage(name: string, path: string, role: string, fiel
   const mode = typeof fields.env === "object" && fields.env["NODE_ENV"] === "development" ? "development" : "production";
   const names = [page].flat();
   const missing = (name: string): BundleError => {
-    const advice = /(?:^|\/)(?:dist|build)\//.test(name) ? "build the app first" : 'write its path relative to this file, such as "./page.ts"';
+    const advice = /(?:^|\/)(?:dist|build)\//.test(name)
+      ? "build the app first"
+      : 'write its path relative to this file, such as "./page.ts"';
     return new BundleError(`${whose} has the page "${name}", and there is no such file; ${advice}`);
   };
   const fileOf = (name: string): string => {

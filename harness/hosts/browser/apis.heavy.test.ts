@@ -161,7 +161,7 @@ describe("one page", () => {
     [{ profiles: 11, tabs: 10 }, "at most 100 tabs in all, found 110"],
     [{ nodes: 2 }, "the unknown field `nodes`; expected one of page, profiles, tabs"],
     [{ url: "/app" }, "expected an http or https URL"],
-    [{ page: "./index.html" }, "expected a script as `page`"],
+    [{ page: [] }, "expected a script or an HTML file as `page`"],
     [{ page: "./other.js" }, "there is no such file"],
   ])("refuses the role %j", async (role, message) => {
     await expect(runPage({ page: "", role })).rejects.toThrow(message);

@@ -37,7 +37,8 @@ export const simulationCodes = {
   },
   "dom-limit": {
     class: "lacking",
-    means: "In a run with a violation, a page has needed a layout, a canvas or an image, or the simulated DOM has thrown an error.",
+    means:
+      "In a run with a violation, a page has needed a layout, a canvas or an image, or the simulated DOM has thrown an error.",
     place: "the API, or `error`",
     needsViolation: true,
   },

@@ -17,7 +17,9 @@ export const isViteApp = (base: Codebase): boolean => base.uses("vite").length >
 /** The packages that the configuration imports, and that may transform the app's code. */
 function pluginsOf(base: Codebase): string[] {
   const configs = base.entriesOf(".").filter((name) => /^vite\.config\.[cm]?[jt]s$/.test(name));
-  const names = configs.flatMap((file) => [...base.text(file).matchAll(/\bfrom\s*["']((?:@[\w.-]+\/)?\w[\w.-]*)(?:\/[^"']*)?["']/g)]);
+  const names = configs.flatMap((file) => [
+    ...base.text(file).matchAll(/\bfrom\s*["']((?:@[\w.-]+\/)?\w[\w.-]*)(?:\/[^"']*)?["']/g),
+  ]);
   return base.uses(...names.map(([, name]) => name!)).filter((name) => !/^vite(?:st)?$/.test(name) && !harmless.test(name));
 }
 
@@ -94,7 +96,9 @@ export function initViteApp(project: string, base: Codebase): Written {
   const lines = [
     "found an app that Vite builds; scenarios/page.yaml loads it in two tabs, and checks only that it does not crash",
     `to check that no edit is lost, adapt scenarios/page.glue.mjs, and add your server to scenarios/page.app.mjs; see ${guide}`,
-    ...(plugins.length === 0 ? [] : [`the app needs ${plugins.join(", ")}, so its build is tested; build it before each run, also in CI`]),
+    ...(plugins.length === 0
+      ? []
+      : [`the app needs ${plugins.join(", ")}, so its build is tested; build it before each run, also in CI`]),
   ];
   const packages = Object.fromEntries(Object.entries(testingLibrary).filter(([name]) => base.uses(name).length === 0));
   const build = plugins.length === 0 ? {} : { build: "npx vite build --sourcemap" };

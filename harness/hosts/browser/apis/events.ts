@@ -99,7 +99,12 @@ export function dispatchAlong(path: readonly PathEntry[], event: unknown): boole
   return notify(path, toEvent(event), { isTrusted: false, timeStamp: app.host.elapsed() - app.startedMs }, false);
 }
 
-function notify(path: readonly PathEntry[], event: Event, stamp: { isTrusted: boolean; timeStamp: number }, drains: boolean): boolean {
+function notify(
+  path: readonly PathEntry[],
+  event: Event,
+  stamp: { isTrusted: boolean; timeStamp: number },
+  drains: boolean,
+): boolean {
   const app = currentProcess()!;
   propagate(event, path, {
     ...stamp,

@@ -91,17 +91,22 @@ export async function bundleScript(entry: string, given: ScriptOptions): Promise
   const named = new NamedScripts(html?.base ?? "/", siteFoldersOf(html === undefined ? root : dirname(html.file)));
   const { program, hash, inputs, ...rest } = await bundleOne(entry, options, named);
   if (html !== undefined) await checkConstants(dirname(html.file), program.sources[program.entry]!.code);
-  for (const script of html?.document.scripts ?? []) if ("text" in script) findNamedScripts(script.text, script.file, root, named);
+  for (const script of html?.document.scripts ?? [])
+    if ("text" in script) findNamedScripts(script.text, script.file, root, named);
   // A build names its chunks in strings, to preload them.
-  if (html !== undefined) for (const [url, file] of named) if (inputs.has(file) && url !== urlOfFile(file, root)) named.delete(url);
+  if (html !== undefined)
+    for (const [url, file] of named) if (inputs.has(file) && url !== urlOfFile(file, root)) named.delete(url);
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
   const workers = await bundleWorkers(named, options.root, async (file) => {
     const { program, hash } = await bundleOne(file, ofWorker, named);
     return { program, hash };
   });
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
-  if (html !== undefined) hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
-  const folders = named.folders.slice(0, html === undefined ? 1 : 2).map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
+  if (html !== undefined)
+    hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
+  const folders = named.folders
+    .slice(0, html === undefined ? 1 : 2)
+    .map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
   const site = { base: named.base, folders };
   const name =
     hashes.length === 0
@@ -139,7 +144,13 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
     // Roles may share an entry and differ in their bundles.
     sources: { [main]: { file: `${file}.${hash}.js`, kind: "script", isBundle: true, ...script } },
   };
-  return { program: packed, hash, inputs: new Set(Object.keys(paths).map((one) => resolve(from, one))), entry: file, nodeUse: files.nodeUse };
+  return {
+    program: packed,
+    hash,
+    inputs: new Set(Object.keys(paths).map((one) => resolve(from, one))),
+    entry: file,
+    nodeUse: files.nodeUse,
+  };
 }
 
 /** Parsing a bundle takes longer than building it. The cache has only the latest script for each `key`, because a script is large. */

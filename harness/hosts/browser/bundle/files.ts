@@ -25,7 +25,11 @@ const needsPlugin = /\.(?:vue|svelte|astro|mdx)$/;
 /** What the import of a style sheet gives. In a CSS module, each class keeps its name. */
 function valueOfStyle(file: string, query: URLSearchParams): unknown {
   if (query.has("inline")) return readCode(file).toString();
-  const classes = /\.module\.\w+$/.test(file) ? readCode(file).toString().match(/(?<=\.)[a-z_][\w-]*/gi) : null;
+  const classes = /\.module\.\w+$/.test(file)
+    ? readCode(file)
+        .toString()
+        .match(/(?<=\.)[a-z_][\w-]*/gi)
+    : null;
   return Object.fromEntries((classes ?? []).map((name) => [name, name]));
 }
 
@@ -85,7 +89,8 @@ export class ModuleFiles {
     const isPartial = pluginData === substitute && moduleSyntax.test(text);
     if (isPartial) return { contents: `${text}\nexport * from "${emptyModule}";`, loader };
     // esbuild may take a file without imports and exports for CommonJS, which is not strict.
-    const isBare = isOfUser(file) && pluginData !== substitute && !/\.c[jt]s$/.test(file) && !/\b(?:exports?|module|require)\b/.test(text);
+    const isBare =
+      isOfUser(file) && pluginData !== substitute && !/\.c[jt]s$/.test(file) && !/\b(?:exports?|module|require)\b/.test(text);
     return { contents: isBare ? `${text}\nexport {};` : text, loader };
   }
 

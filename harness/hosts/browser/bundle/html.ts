@@ -55,7 +55,10 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     if (src === undefined) {
       const text = "\n".repeat(line - 1) + ((childNodes[0] as { value?: string } | undefined)?.value ?? "");
       if (type !== "module") scripts.push({ text, file });
-      else modules.push(`${file}?script=${inline.size}`), inline.set(`?script=${inline.size}`, text);
+      else {
+        modules.push(`${file}?script=${inline.size}`);
+        inline.set(`?script=${inline.size}`, text);
+      }
       continue;
     }
     const address = URL.canParse(src, url) ? new URL(src, url) : undefined;
@@ -66,9 +69,12 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     const path = unescapeUrl(address.pathname);
     // The source of a Vite project leaves the base out.
     const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
-    const found = siteFoldersOf(dirname(file)).flatMap((folder) => names.map((name) => join(folder, name))).find(isFile);
+    const found = siteFoldersOf(dirname(file))
+      .flatMap((folder) => names.map((name) => join(folder, name)))
+      .find(isFile);
     if (found === undefined && type === "module") {
-      const advice = 'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"';
+      const advice =
+        'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"';
       throw new BundleError(`${relative(process.cwd(), file)}:${line}: there is no file for the script "${src}"; ${advice}`);
     }
     // The app's server may generate a classic script.

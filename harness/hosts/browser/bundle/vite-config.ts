@@ -35,10 +35,13 @@ export async function checkConstants(folder: string, code: string): Promise<void
   if (file === undefined) return;
   reportPaths([file]);
   // The role's `env` can give the values of variables.
-  const isUsed = (name: string): boolean => !name.includes(".env.") && new RegExp(`(?<![\\w$.])${escapeRegExp(name)}(?![\\w$])`).test(code);
+  const isUsed = (name: string): boolean =>
+    !name.includes(".env.") && new RegExp(`(?<![\\w$.])${escapeRegExp(name)}(?![\\w$])`).test(code);
   const isAssigned = (name: string): boolean => new RegExp(`\\.${escapeRegExp(name)} = `).test(code);
   const name = (await definedIn(file)).find((one) => isUsed(one) && !isAssigned(one));
   if (name === undefined) return;
   const advice = `run \`vite build --sourcemap\` and name its output in \`page\`, or assign globalThis.${name} in a script that \`page\` lists first`;
-  throw new BundleError(`${relative(process.cwd(), file)} defines ${name}, which the page uses, and seedquake does not run that file; ${advice}`);
+  throw new BundleError(
+    `${relative(process.cwd(), file)} defines ${name}, which the page uses, and seedquake does not run that file; ${advice}`,
+  );
 }

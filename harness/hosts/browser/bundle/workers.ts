@@ -44,7 +44,10 @@ export function findNamedScripts(text: string, file: string, root: string, found
   const addOfSite = (name: string): void => {
     const url = new URL(name, `http://site${found.base}`).pathname;
     const path = url.startsWith(found.base) ? url.slice(found.base.length) : url;
-    add(url, found.folders.map((folder) => join(folder, path)));
+    add(
+      url,
+      found.folders.map((folder) => join(folder, path)),
+    );
   };
   const addBeside = (name: string): void => {
     const other = resolve(dirname(file), name);

@@ -63,7 +63,9 @@ it("gives the values of CSS modules and of variables in the HTML, and serves no 
     for (const path of ["/", "/.env"]) console.log((await fetch(path)).headers.get("content-type"));`;
   const server = 'import http from "node:http"; http.createServer((_, response) => response.end()).listen(3000);';
   const files = { "a.module.css": ".big { margin: 0.5em }", ".env": "VITE_NAME=list" };
-  const { lines } = await runPage(withHtml(`await new Promise((done) => setTimeout(done, 500)); ${page}`, "<p>%VITE_NAME%</p>", { files, server }));
+  const { lines } = await runPage(
+    withHtml(`await new Promise((done) => setTimeout(done, 500)); ${page}`, "<p>%VITE_NAME%</p>", { files, server }),
+  );
   expect(lines("tab")).toEqual(["big list", "text/html", "null"]);
 });
 
@@ -91,13 +93,19 @@ it("passes a page that only measures an element, and blames one that throws", as
 });
 
 it.each<[string, PageRun, string]>([
-  ["a missing module", withHtml("", '<script type="module" src="/no.js"></script>'), 'index.html:2: there is no file for the script "/no.js"'],
+  [
+    "a missing module",
+    withHtml("", '<script type="module" src="/no.js"></script>'),
+    'index.html:2: there is no file for the script "/no.js"',
+  ],
   ["a list without HTML", { page: "", role: { page: ["./page.js", "./page.js"] } }, "exactly one HTML file"],
   ["a missing build", { page: "", role: { page: "./dist/index.html" } }, "build the app first"],
   ["a component of Vue", withHtml('import "./App.vue";', "", { files: { "App.vue": "" } }), "vite build --sourcemap"],
   [
     "a constant of Vite's configuration",
-    withHtml("console.log(__VERSION__);", "", { files: { "vite.config.ts": "export default { define: { __VERSION__: '1' } };" } }),
+    withHtml("console.log(__VERSION__);", "", {
+      files: { "vite.config.ts": "export default { define: { __VERSION__: '1' } };" },
+    }),
     "vite.config.ts defines __VERSION__",
   ],
 ])("explains %s", async (_, options, message) => {

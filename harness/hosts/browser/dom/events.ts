@@ -17,7 +17,12 @@ function handlerNamesOf(type: Loose): string[] {
 }
 
 /** `base`: what the nodes inherit from. `evaluate` returns the value of an expression in the page. */
-export function joinEvents({ inner, keys, targetPrototype }: Library, window: Loose, base: object, evaluate: (code: string) => Loose): void {
+export function joinEvents(
+  { inner, keys, targetPrototype }: Library,
+  window: Loose,
+  base: object,
+  evaluate: (code: string) => Loose,
+): void {
   const { document } = inner;
   const identify = (target: Loose): Loose => target[keys.proxy] ?? target;
   let [current, finished]: (Event | undefined)[] = [];
@@ -64,17 +69,25 @@ export function joinEvents({ inner, keys, targetPrototype }: Library, window: Lo
     const entries = path.map(entryOf);
     const handler = `on${event?.type}`;
     for (const { object, listeners } of entries)
-      if (object !== window && object !== document && handler in object) listeners.setHandler(event.type, handlerOf(object, handler));
+      if (object !== window && object !== document && handler in object)
+        listeners.setHandler(event.type, handlerOf(object, handler));
     const outer = current;
     current = event;
     const isAllowed = dispatchAlong(entries, event);
     current = outer;
-    if (isAllowed && event.type === "click" && event instanceof inner.MouseEvent) activate(event.bubbles ? path : [path[0]], event);
+    if (isAllowed && event.type === "click" && event instanceof inner.MouseEvent)
+      activate(event.bubbles ? path : [path[0]], event);
     return isAllowed;
   };
 
-  defineHandlers({ prototype: document }, [...handlerNamesOf(Object.getPrototypeOf(inner.Document.prototype)), "visibilitychange"]);
-  defineHandlers({ prototype: window }, handlerNamesOf(inner).filter((name) => !(`on${name}` in window)));
+  defineHandlers({ prototype: document }, [
+    ...handlerNamesOf(Object.getPrototypeOf(inner.Document.prototype)),
+    "visibilitychange",
+  ]);
+  defineHandlers(
+    { prototype: window },
+    handlerNamesOf(inner).filter((name) => !(`on${name}` in window)),
+  );
   Object.defineProperty(window, "event", { get: () => current, configurable: true });
   // The simulation fires the events of loading itself.
   inner[keys.readyStateManager].destroy();

@@ -94,7 +94,8 @@ export function openDom(load: PageLoad, window: Loose, missing: MissingApis, pag
       return runPlainScript({ load, global: window }, text, file, "classic");
     } finally {
       // Modules see what the script has declared.
-      for (const name of Object.keys(window)) if (!known.has(name) && Object.getOwnPropertyDescriptor(window, name)!.get) publishAccessor(load.app, name, window);
+      for (const name of Object.keys(window))
+        if (!known.has(name) && Object.getOwnPropertyDescriptor(window, name)!.get) publishAccessor(load.app, name, window);
     }
   };
   const evaluate = (code: string): unknown => {
@@ -112,7 +113,8 @@ export function openDom(load: PageLoad, window: Loose, missing: MissingApis, pag
     document.write(page.html.replace(/%(\w+)%/g, (text, name: string) => env[name] ?? text));
     watchLimits(load, library, window);
     for (const script of page.scripts)
-      if ("url" in script) noteLack(load, `has a script element for ${script.url}, which is no file of the project and does not run`);
+      if ("url" in script)
+        noteLack(load, `has a script element for ${script.url}, which is no file of the project and does not run`);
       else load.app.attempt(() => void run(script.text, script.file));
     document.readyState = "interactive";
   };

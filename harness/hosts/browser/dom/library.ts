@@ -73,10 +73,10 @@ export function openLibrary(window: Loose, href: string): Library {
     ...{ event, buffer, url, util, "stream/web": { ReadableStream } },
     ...{ net: { isIP }, vm: { Script: class {}, isContext: () => true }, crypto: window.crypto },
   };
-  const { setTimeout, clearTimeout, setInterval, clearInterval, Date, Math, console } = window;
+  const { setTimeout, clearTimeout, setInterval, clearInterval, console } = window;
   const timers = { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate: setTimeout, clearImmediate: clearTimeout };
   // The library binds its timers to its global object, which those of the page refuse as their receiver.
-  const own: Loose = { Date, Math };
+  const own: Loose = { Date: window.Date, Math: window.Math };
   for (const [name, call] of Object.entries(timers)) own[name] = (...args: unknown[]) => call(...args);
   const global = new Proxy(own, { get: (_, name) => own[name] ?? Reflect.get(globalThis, name) });
   const module: Loose = {};

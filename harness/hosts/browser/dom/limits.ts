@@ -38,7 +38,8 @@ function intercept(prototype: object, name: PropertyKey, before: (target: Loose,
 }
 
 /** Whether a browser runs a script element with this `type`. */
-export const isScriptType = (type: string | null | undefined): boolean => /^(?:|module|\w+\/(?:java|ecma)script)$/i.test(type ?? "");
+export const isScriptType = (type: string | null | undefined): boolean =>
+  /^(?:|module|\w+\/(?:java|ecma)script)$/i.test(type ?? "");
 
 /** Records the use of something that the simulated browser lacks. `what` follows "the page". */
 export function noteLack({ app }: PageLoad, what: string): void {
@@ -55,9 +56,13 @@ function watchRendering({ inner }: Library, window: Loose): void {
   for (const [type, members] of Object.entries(ofLayout))
     for (const member of members) {
       const api = member === "observe" ? type : member;
-      intercept(inner[type].prototype, member, () => noteLimit(api, `uses ${api}, but the simulated browser has no layout, so every size is 0`));
+      intercept(inner[type].prototype, member, () =>
+        noteLimit(api, `uses ${api}, but the simulated browser has no layout, so every size is 0`),
+      );
     }
-  intercept(inner.HTMLCanvasElement.prototype, "getContext", () => noteLimit("canvas", "uses a canvas, which has no context in the simulated browser"));
+  intercept(inner.HTMLCanvasElement.prototype, "getContext", () =>
+    noteLimit("canvas", "uses a canvas, which has no context in the simulated browser"),
+  );
   window.Image = new Proxy(inner.Image, {
     construct(type, args, target) {
       noteLimit("Image", "creates an Image, which never loads in the simulated browser");
@@ -69,7 +74,9 @@ function watchRendering({ inner }: Library, window: Loose): void {
 /** An error that the library throws may be its own mistake, as for a selector that it does not know. */
 function watchErrors({ app }: PageLoad, { inner }: Library): void {
   const note = (message: unknown): void =>
-    recordObservation("dom-limit", `the simulated DOM has thrown an error that a browser may not throw: ${message}`, { place: "error" });
+    recordObservation("dom-limit", `the simulated DOM has thrown an error that a browser may not throw: ${message}`, {
+      place: "error",
+    });
   inner.DOMException = new Proxy(DOMException, {
     construct(type, args: [string]) {
       note(args[0]);

@@ -83,7 +83,12 @@ function compile(text: string, file: string, isModule: boolean): Compiled {
 }
 
 /** `file`: its name in stack traces. */
-export function runPlainScript({ load, global }: { readonly load: PageLoad; readonly global: object }, text: string, file: string, type: "classic" | "module"): unknown {
+export function runPlainScript(
+  { load, global }: { readonly load: PageLoad; readonly global: object },
+  text: string,
+  file: string,
+  type: "classic" | "module",
+): unknown {
   if (type === "module" && moduleSyntax.test(text))
     endRun(load.app, "a worker's script from a blob or a data URL has `import` or `export`; put the script into a file");
   const key = [type, file, text].join("\0");
