@@ -1,4 +1,4 @@
-/** Socket.IO with its default transports runs unchanged in simulated tabs. A planted bug is found, and the correct version passes. */
+/** Socket.IO with its default transports, and SQLite on its pool of OPFS handles, run unchanged. A planted bug is found, and the correct version passes. */
 
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,6 +19,8 @@ afterAll(() => rmSync(project, { recursive: true, force: true }));
 it.each([
   ["socket-io", "correct", 0, "as expected"],
   ["socket-io", "no-catch-up", 1, "is violated"],
+  ["sqlite", "correct", 0, "as expected"],
+  ["sqlite", "no-sync", 1, "is violated"],
 ])(
   "%s %s exits with %i",
   (file, name, expected, sentence) => {

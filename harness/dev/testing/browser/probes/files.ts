@@ -108,4 +108,65 @@ const streamProbes: readonly Probe[] = [
   ),
 ];
 
-export const fileProbes: readonly Probe[] = [...requestProbes, ...streamProbes];
+/** Starts `my.worker`, which runs `code` with the probe's file, and resolves to the result. Its message "close" makes it close itself. */
+function inWorker(code: string): string {
+  const script = `const attempt = async (work) => { try { return (await work()) ?? "ok"; } catch (error) { return error.name; } };
+    const bytes = (text) => new TextEncoder().encode(text);
+    onmessage = async ({ data: key }) => {
+      if (key === "close") return close();
+      if (key === "throw") throw new Error("uncaught");
+      ${opfs} postMessage(await attempt(async () => { ${code} }));
+    };`;
+  return `await new Promise((resolve) => {
+    my.worker = new Worker(URL.createObjectURL(new Blob([${JSON.stringify(script)}], { type: "text/javascript" })));
+    my.worker.onmessage = ({ data }) => resolve(data);
+    my.worker.onerror = (event) => event.preventDefault();
+    my.worker.postMessage(key);
+  })`;
+}
+
+const ownerEndings: Readonly<Record<string, string>> = {
+  "its tab is reloaded": "reload",
+  "its tab is closed": "close",
+  "its tab is killed": "kill",
+  "its worker is terminated": "my.worker.terminate();",
+  "its worker closes itself": 'my.worker.postMessage("close");',
+  "its worker has an uncaught error": 'my.worker.postMessage("throw");',
+};
+
+const handleProbes: readonly Probe[] = [
+  alone(
+    "the cursor and the size of a synchronous handle",
+    `return ${inWorker(`const h = await file.createSyncAccessHandle(), into = new Uint8Array(8);
+      const seen = [h.write(bytes("abc")), h.write(bytes("d").buffer), h.write(bytes("f"), { at: 5 }), h.getSize(), h.read(into, { at: 2 }), [...into], h.read(into)];
+      h.truncate(2); h.write(bytes("Z")); h.truncate(4); h.flush();
+      seen.push(await text(), h.read(into, { at: 100 }), await attempt(() => h.read(into, { at: -1 })), await attempt(() => h.write("text")));
+      h.close(); h.close();
+      return [seen, await attempt(() => h.getSize()), await attempt(() => h.flush())];`)};`,
+  ),
+  alone(
+    "what a synchronous handle excludes",
+    `return ${inWorker(`const h = await file.createSyncAccessHandle(), seen = [];
+      for (const work of [() => file.createSyncAccessHandle(), () => file.createWritable(), () => dir.removeEntry("f"), () => file.move("g"),
+        async () => (await navigator.storage.getDirectory()).removeEntry(key, { recursive: true })]) seen.push(await attempt(work));
+      h.close();
+      const [reader] = [await file.createSyncAccessHandle({ mode: "read-only" }), await file.createSyncAccessHandle({ mode: "read-only" })];
+      return [seen, await attempt(() => reader.write(bytes("a"))), await attempt(() => file.createSyncAccessHandle({ mode: "readwrite-unsafe" }))];`)};`,
+  ),
+  ...Object.entries(ownerEndings).map(
+    ([name, ending]): Probe => ({
+      name: `a synchronous handle with an unflushed write when ${name}`,
+      steps: [
+        ["a", `return ${inWorker('self.h = await file.createSyncAccessHandle(); return h.write(bytes("kept"));')};`],
+        ["b", `${opfs} return attempt(() => file.createWritable());`],
+        ["a", ending],
+        [
+          "b",
+          `await wait(1000); return ${inWorker("return [await attempt(async () => (await file.createSyncAccessHandle()).getSize()), await text()];")};`,
+        ],
+      ],
+    }),
+  ),
+];
+
+export const fileProbes: readonly Probe[] = [...requestProbes, ...streamProbes, ...handleProbes];
