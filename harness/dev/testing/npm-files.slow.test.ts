@@ -20,7 +20,7 @@ it.each([
   ["socket-io", "correct", 0, "as expected"],
   ["socket-io", "no-catch-up", 1, "is violated"],
   ["sqlite", "correct", 0, "as expected"],
-  ["sqlite", "no-sync", 1, "is violated"],
+  ["sqlite", "replies-early", 1, "is violated"],
 ])(
   "%s %s exits with %i",
   (file, name, expected, sentence) => {

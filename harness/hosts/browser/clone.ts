@@ -2,7 +2,6 @@
 
 import { types } from "node:util";
 import { refuse } from "../nodejs/builtins/refused.ts";
-import { FileSystemHandle } from "./opfs/handles.ts";
 
 /** Node.js 20 turns a File into a Blob. */
 const losesFiles = !(structuredClone(new File([], "")) instanceof File);
@@ -58,7 +57,7 @@ function refusePlatformObjects(value: unknown, seen: Set<unknown>): void {
     (one) => value instanceof one,
   );
   if (type !== undefined) throw new DOMException(`${type.name} object could not be cloned.`, "DataCloneError");
-  if (value instanceof FileSystemHandle)
+  if (/ FileSystem(?:File|Directory)Handle]/.test(Object.prototype.toString.call(value)))
     refuse("the simulated browser cannot clone a handle of OPFS; pass the file's path, and open the file again");
   // The properties of an error, a file or a key are not copied.
   if (Object.prototype.toString.call(value).search(/ (?:Object|Array|Map|Set)]/) < 0) return;
