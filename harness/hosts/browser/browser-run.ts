@@ -5,6 +5,7 @@ import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { BrowserStrike, Browsers } from "../../sim/model/pages.ts";
 import type { ProcessHost } from "../machine/process.ts";
+import { simulateBlobUrls } from "./apis/blob-urls.ts";
 import { type BrowserCrash, writeBackUs } from "./disk.ts";
 import { watchMissingGlobals } from "./missing-apis.ts";
 import { type Neighbour, Profile, type RunningWorker, type TabSlot } from "./profile.ts";
@@ -37,6 +38,7 @@ export class BrowserRun implements Browsers {
     }
     cluster.browsers = this;
     watchMissingGlobals();
+    simulateBlobUrls();
     if (cluster.lives === undefined) return;
     cluster.lives.profileOf = (node) => this.tabs.get(node)?.profile.name;
     cluster.lives.reopen = () => this.reopen();

@@ -4,6 +4,7 @@ import { defineHandlers } from "../nodejs/events.ts";
 import { publish } from "../nodejs/globals.ts";
 import type { Rebind } from "../nodejs/modules/code.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
+import { allowBlobUrls } from "./apis/blob-urls.ts";
 import { delayBlobReads } from "./apis/blobs.ts";
 import { createBroadcastChannel } from "./apis/broadcast.ts";
 import { createEventTarget, eventClasses, PageTarget } from "./apis/events.ts";
@@ -140,6 +141,7 @@ export function openScope<T extends PageTarget>(load: PageLoad, node: Runtime, t
   const { globals, closeSockets } = commonGlobals(load, node, global, missing);
   Object.assign(target, globals);
   delayBlobReads(load);
+  allowBlobUrls(load.app, load.url.origin);
   node.proc.showsWarningsOfNode = false;
   const scriptHost: ScriptHost = {
     proc: node.proc,

@@ -4,6 +4,7 @@ import { standingFor } from "../../nodejs/builtins/like.ts";
 import { noteRequest } from "../../nodejs/diagnostics/request-lines.ts";
 import { realFetch } from "../../nodejs/fetch/dispatcher.ts";
 import { sizeOfBody } from "../../nodejs/network/body-size.ts";
+import { blobAt } from "../apis/blob-urls.ts";
 import { Body, BodyFeed, networkError } from "./body.ts";
 import { type Call, readCall } from "./call.ts";
 import { HttpClient } from "./http-client.ts";
@@ -23,10 +24,11 @@ export interface PageRequests {
   sendBeacon(url: unknown, body?: RequestInit["body"]): boolean;
 }
 
-/** Node.js resolves data: and blob: URLs without the network. Resolves to undefined for a network error. */
+/** data: and blob: URLs need no network. Resolves to undefined for a network error. */
 async function fetchLocal(scope: NetworkScope, { url, method, headers, signal }: Call): Promise<Response | undefined> {
-  const isLocal = url.protocol === "data:" || url.protocol === "blob:";
-  const local = isLocal ? await realFetch(url, { method, headers }).catch(() => undefined) : undefined;
+  const blob = method === "GET" ? blobAt(url) : undefined;
+  const ofBlob = blob && new Response(blob, { statusText: "OK", headers: { "content-length": String(blob.size) } });
+  const local = url.protocol === "data:" ? await realFetch(url, { method, headers }).catch(() => undefined) : ofBlob;
   const feed = new BodyFeed(scope, signal);
   const body = new Body(feed);
   if (local !== undefined) feed.add(new Uint8Array(await local.arrayBuffer()));
@@ -34,7 +36,12 @@ async function fetchLocal(scope: NetworkScope, { url, method, headers, signal }:
   await new Promise<void>((resolve) => scope.post("network", resolve));
   signal?.throwIfAborted();
   if (local === undefined) return undefined;
-  const head = { url: local.url, status: local.status, statusText: local.statusText, headers: Object.fromEntries(local.headers) };
+  const head = {
+    url: local.url || url.href,
+    status: local.status,
+    statusText: local.statusText,
+    headers: Object.fromEntries(local.headers),
+  };
   return createResponse({ ...head, type: "basic", redirected: false }, body);
 }
 

@@ -1,10 +1,10 @@
 /** Finds the script behind the URL of a worker: among those that were bundled with its page, in a blob, or in the URL itself. */
 
-import { resolveObjectURL } from "node:buffer";
 import { createHash } from "node:crypto";
 import { endRun } from "../../nodejs/builtins/refused.ts";
 import type { PackedProgram, PackedWorker } from "../../nodejs/modules/bundle.ts";
 import { Code } from "../../nodejs/modules/code.ts";
+import { blobAt } from "../apis/blob-urls.ts";
 import { runBundle } from "../bundle/run.ts";
 import type { PageLoad } from "../page-load.ts";
 import { runPlainScript } from "./plain-script.ts";
@@ -55,7 +55,7 @@ function lookUp(load: PageLoad, site: Code, url: URL): PackedWorker {
 export function findScript(from: PageLoad, url: URL): WorkerScript {
   const site = from.site!;
   // The page may revoke the URL as soon as it has made the worker.
-  const blob = url.protocol === "blob:" ? resolveObjectURL(url.href) : undefined;
+  const blob = blobAt(url);
   if (blob !== undefined) {
     const load = async (): Promise<Run> => {
       const text = await blob.text();

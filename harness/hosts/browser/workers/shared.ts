@@ -55,7 +55,7 @@ export function createSharedWorker(load: PageLoad): unknown {
       if (thread === undefined) load.post("message", () => dispatch(load, this, new Event("error")), load.hopMs());
       thread?.post((scope) => {
         const { ports } = unpack(scope.load, other);
-        dispatch(scope.load, scope.global, new eventClasses.MessageEvent("connect", { data: "", ports, source: ports[0] }));
+        dispatch(scope.load, scope.global, new eventClasses.MessageEvent("connect", { ports, source: ports[0] }));
       }, load.hopMs());
     }
   }

@@ -10,6 +10,7 @@ import { pageProbes } from "./page.ts";
 import type { Probe } from "./probe.ts";
 import { sharingProbes } from "./sharing.ts";
 import { syncProbes } from "./sync.ts";
+import { workerProbes } from "./workers.ts";
 
 export const groups: Readonly<Record<string, readonly Probe[]>> = {
   IndexedDB: indexedDbProbes,
@@ -21,7 +22,7 @@ export const groups: Readonly<Record<string, readonly Probe[]>> = {
   "several APIs together": syncProbes,
 };
 
-export const probes: readonly Probe[] = Object.values(groups).flat();
+export const probes: readonly Probe[] = [...Object.values(groups).flat(), ...workerProbes];
 
 /** By the name of a probe: how often Chromium showed each outcome. */
 export type Recording = Record<string, { times: number; outcome: unknown }[]>;
