@@ -14,8 +14,8 @@ const root = join(import.meta.dirname, "../../..");
 const projects = mkdtempSync(join(tmpdir(), "seedquake-tabs-"));
 afterAll(() => rmSync(projects, { recursive: true, force: true }));
 
-const { faultyTabs, fixedTabs, latestTabs } = packageSets;
-const sets = { faulty: faultyTabs, fixed: fixedTabs, latest: latestTabs, patched: latestTabs };
+const { faultyTabs, fixedTabs, latestTabs, workerTabs } = packageSets;
+const sets = { faulty: faultyTabs, fixed: fixedTabs, latest: latestTabs, patched: latestTabs, workers: workerTabs };
 type Version = keyof typeof sets;
 
 /** No release has this fix: RxDB keeps the origin of an inserted document. */
@@ -62,6 +62,7 @@ it.each<[string, Version, string]>([
   ["tanstack-offline leader", "latest", "one-leader is violated"],
   ["tldraw tabs", "latest", "keeps-edits is violated"],
   ["tldraw at-close", "latest", "is aborted"],
+  ["powersync planted", "workers", "keeps-edits is violated"],
 ])(
   "finds the bug in %s %s",
   (scenario, version, sentence) => {
