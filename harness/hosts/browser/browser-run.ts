@@ -4,14 +4,11 @@ import type { NodeId } from "../../protocol.ts";
 import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { BrowserStrike, Browsers } from "../../sim/model/pages.ts";
-import type { ProcessHost } from "../machine/process.ts";
 import { simulateBlobUrls } from "./apis/blob-urls.ts";
 import { type BrowserCrash, writeBackUs } from "./disk.ts";
 import { watchMissingGlobals } from "./missing-apis.ts";
 import { type Neighbour, Profile, type RunningWorker, type TabSlot } from "./profile.ts";
 import type { TabEnding, WorkerKind } from "./tab.ts";
-import { WorkerProcess } from "./workers/process.ts";
-import type { WorkerThread } from "./workers/thread.ts";
 
 /** How long a person takes to turn away from a tab, in µs. A page may need an animation frame to save an edit. */
 const turnAwayUs = 100_000;
@@ -52,11 +49,6 @@ export class BrowserRun implements Browsers {
   isInUse(node: NodeId): boolean {
     const slot = this.tabs.get(node)?.slot;
     return slot === undefined || (slot.load?.isLeaving === false && slot.hiddenBy.size === 0);
-  }
-
-  /** A worker can start workers, so its code cannot import its own process. */
-  launchWorker(machine: ProcessHost, thread: WorkerThread): WorkerProcess {
-    return new WorkerProcess(machine, thread);
   }
 
   /** How far the profile's wall clock is from that of this tab's machine, in ms. A fault of one tab's clock moves that of them all. */

@@ -13,6 +13,8 @@ import { PageLoad } from "./page-load.ts";
 import type { Departure } from "./profile.ts";
 import type { TabEnding } from "./tab.ts";
 import { openWindow, type PageWindow } from "./window.ts";
+import { WorkerProcess } from "./workers/process.ts";
+import type { WorkerThread } from "./workers/thread.ts";
 import type { TabThreads } from "./workers/threads.ts";
 
 export interface PageOptions extends NodeMachineOptions {
@@ -39,6 +41,7 @@ export function withPage(run: BrowserRun, options: PageOptions): MachineOptions<
     launch(machine) {
       ({ threads } = run.placeOf(machine.id).slot);
       threads.machine = machine;
+      threads.launch = (resident) => new WorkerProcess(machine, resident as WorkerThread);
       current = new PageProcess(run, machine, options);
       return current;
     },

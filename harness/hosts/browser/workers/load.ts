@@ -1,8 +1,18 @@
 /** What the APIs of a worker need from the simulation. They treat it as a page that is never hidden. */
 
 import type { PageEvent, PageFact } from "../../../sim/model/pages.ts";
+import type { PageTarget } from "../apis/events.ts";
+import type { ScriptHost } from "../bundle/run.ts";
+import type { MissingApis } from "../missing-apis.ts";
 import { PageLoad } from "../page-load.ts";
 import type { WorkerEnding } from "../tab.ts";
+
+export interface WorkerScope {
+  readonly load: WorkerLoad;
+  readonly global: PageTarget;
+  readonly missing: MissingApis;
+  readonly scriptHost: ScriptHost;
+}
 
 const endings: Readonly<Record<WorkerEnding, string>> = {
   terminate: "is terminated",

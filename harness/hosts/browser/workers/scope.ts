@@ -3,20 +3,11 @@
 import { defineHandlers } from "../../nodejs/events.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { dispatch, PageTarget } from "../apis/events.ts";
-import type { ScriptHost } from "../bundle/run.ts";
 import { defineErrorHandler, openScope } from "../global-scope.ts";
-import type { MissingApis } from "../missing-apis.ts";
 import { handleErrors } from "../page-errors.ts";
-import type { WorkerLoad } from "./load.ts";
+import type { WorkerLoad, WorkerScope } from "./load.ts";
 import { importScript } from "./scripts.ts";
 import type { WorkerOptions } from "./thread.ts";
-
-export interface WorkerScope {
-  readonly load: WorkerLoad;
-  readonly global: PageTarget;
-  readonly missing: MissingApis;
-  readonly scriptHost: ScriptHost;
-}
 
 const classNames = {
   dedicated: "DedicatedWorkerGlobalScope",

@@ -7,8 +7,8 @@ import { Code } from "../../nodejs/modules/code.ts";
 import { blobAt } from "../apis/blob-urls.ts";
 import { runBundle } from "../bundle/run.ts";
 import type { PageLoad } from "../page-load.ts";
+import type { WorkerScope } from "./load.ts";
 import { runPlainScript } from "./plain-script.ts";
-import type { WorkerScope } from "./scope.ts";
 
 /** By the path of a URL. */
 export type WorkerScripts = NonNullable<PackedProgram["workers"]>;

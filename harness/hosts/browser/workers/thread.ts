@@ -8,14 +8,12 @@
  * Any tab may start a worker, post to it or end it. All that needs the worker's machine waits for a handler of that machine.
  */
 
-import type { ProcessHost } from "../../machine/process.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { Profile, TabSlot } from "../profile.ts";
 import type { WorkerEnding, WorkerIdentity, WorkerKind } from "../tab.ts";
-import type { WorkerProcess } from "./process.ts";
-import type { WorkerScope } from "./scope.ts";
+import type { WorkerScope } from "./load.ts";
 import type { WorkerScript } from "./scripts.ts";
-import type { Resident } from "./threads.ts";
+import type { Resident, ResidentProcess } from "./threads.ts";
 
 export interface WorkerOptions {
   readonly kind: WorkerKind;
@@ -53,7 +51,7 @@ export class WorkerThread implements Resident, WorkerIdentity {
   isAlive = true;
   private readonly profile: Profile;
   private pauses = 0;
-  private process: WorkerProcess | undefined;
+  private process: ResidentProcess | undefined;
   /** What has been posted before its script has run. Undefined afterwards. */
   private early: (() => void)[] | undefined = [];
 
@@ -114,8 +112,8 @@ export class WorkerThread implements Resident, WorkerIdentity {
     this.process?.load.refresh();
   }
 
-  emptyInbox(machine: ProcessHost): void {
-    this.process ??= this.from.run.launchWorker(machine, this);
+  emptyInbox(): void {
+    this.process ??= this.slot.threads.launch!(this);
     this.process.load.emptyInbox();
   }
 

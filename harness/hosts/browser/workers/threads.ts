@@ -6,15 +6,28 @@
  */
 
 import type { NodeId } from "../../../protocol.ts";
+import type { PageFact } from "../../../sim/model/pages.ts";
 import type { Process, ProcessHost, Threads } from "../../machine/process.ts";
 import { currentProcess } from "../../nodejs/app-process.ts";
+import type { WorkerEnding } from "../tab.ts";
+
+/** The process in which a worker runs. */
+export interface ResidentProcess extends Pick<Process, "nextMs" | "runDue"> {
+  readonly load: {
+    readonly activeAtUs: number | undefined;
+    emptyInbox(): void;
+    refresh(): void;
+    state(fact: PageFact, describe: () => { readonly text: string }): void;
+  };
+  end(how: WorkerEnding): void;
+}
 
 /** A worker, as its machine sees it. */
 export interface Resident {
   /** When its next task is due, in ms of the machine's stopwatch. */
   readonly nextMs: number | undefined;
   /** Starts it if it is new, and schedules the tasks that others have posted. */
-  emptyInbox(machine: ProcessHost): void;
+  emptyInbox(): void;
   runDue(): boolean;
   end(how: "power-cut"): void;
 }
@@ -22,6 +35,8 @@ export interface Resident {
 export class TabThreads implements Threads {
   /** Undefined while it has no power. */
   machine: ProcessHost | undefined;
+  /** Set with `machine`. A worker can start workers, so its code cannot import its own process. */
+  launch: ((resident: Resident) => ResidentProcess) | undefined;
   readonly residents = new Set<Resident>();
   /** Set when a task has changed what the profile shares, so that the machine's handler must end before the next task. */
   mustYield = false;
@@ -54,7 +69,7 @@ export class TabThreads implements Threads {
   runDue(page: Process | undefined): boolean {
     if (this.residents.size === 0 && this.deferred.length === 0) return this.runPage(page);
     for (const work of this.deferred.splice(0)) work();
-    for (const resident of this.residents) resident.emptyInbox(this.machine!);
+    for (const resident of this.residents) resident.emptyInbox();
     const { mustYield } = this;
     if (this.runPage(page)) return true;
     if (!mustYield) for (const resident of this.residents) if (resident.runDue()) return true;

@@ -14,7 +14,7 @@ test("a worker has globals of its own, and none of a document", async () => {
     page: `globalThis.ofPage = 1; const worker = ${start("worker.ts")};
       worker.onmessage = ({ data }) => console.log(data, typeof ofWorker, typeof importScripts); worker.postMessage("a");`,
     files: {
-      "worker.ts": `import { twice } from "./twice.js"; (self as any).ofWorker = 2;
+      "worker.ts": `import { twice } from "./twice.js"; (self as Scope).ofWorker = 2;
         onmessage = ({ data }) => postMessage([twice(data), ofWorker, typeof ofPage, typeof document, typeof localStorage, typeof window].join());`,
       "twice.js": "export const twice = (text) => text + text;",
     },
@@ -40,7 +40,7 @@ test("?worker, ?sharedworker, a file in public and importScripts are found", asy
 test("an uncaught error of a worker names its source line", async () => {
   const { run } = await runPage({
     page: `${start("worker.ts")};`,
-    files: { "worker.ts": "type Unused = 1;\n\nsetTimeout(() => (undefined as any).field);" },
+    files: { "worker.ts": "type Unused = 1;\n\nsetTimeout(() => (undefined as Unused).field);" },
   });
   const errors = run.trace.flatMap((record) => (record.kind === "fact" && record.name === "uncaught-error" ? [record.page] : []));
   expect(errors).toMatchObject([{ worker: "worker worker.ts", line: expect.stringMatching(/worker\.ts:3$/) }]);
