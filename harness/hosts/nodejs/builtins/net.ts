@@ -108,6 +108,26 @@ export interface NetModule {
 /** The process of a socket, an agent or a response. It is hidden, as programs print those. */
 export const owner = Symbol("process");
 
+// Programs add their own members to a socket, such as `idle` or `send`, so ours have symbols as keys. `Socket.call(this)` could not copy
+// private fields.
+const kConnection = Symbol("connection");
+const kTap = Symbol("tap");
+const kWaiting = Symbol("waiting");
+const kFull = Symbol("full");
+const kIdle = Symbol("idle");
+const kKeepAliveMs = Symbol("keepAliveMs");
+const kIsReferenced = Symbol("isReferenced");
+const kOnread = Symbol("onread");
+const kUnread = Symbol("unread");
+const kKeepsAlive = Symbol("keepsAlive");
+const kSetAddresses = Symbol("setAddresses");
+const kReceiver = Symbol("receiver");
+const kCallOnread = Symbol("callOnread");
+const kWatch = Symbol("watch");
+export const kWritten = Symbol("written");
+export const kSend = Symbol("send");
+export const kTouch = Symbol("touch");
+
 export class Socket extends Duplex {
   connecting = false;
   bytesRead = 0;
@@ -121,19 +141,19 @@ export class Socket extends Duplex {
   /** The name that was given to `connect`. */
   declare readonly hostName?: string;
   _server: ServerParts | null = null;
-  private connection: Connection | undefined = undefined;
-  private tap: Tap | undefined = undefined;
-  protected written = 0;
+  private [kConnection]: Connection | undefined = undefined;
+  private [kTap]: Tap | undefined = undefined;
+  protected [kWritten] = 0;
   /** What waits for the connection. Each is called with an error if the socket is closed first. */
-  private waiting: ((error?: Error) => void)[] = [];
-  private full: Done | undefined = undefined;
-  private idle: { cancel(): void } | undefined = undefined;
-  private keepAliveMs: number | undefined = undefined;
-  private isReferenced = true;
-  private readonly onread: Options["onread"];
-  private unread: Buffer | undefined = undefined;
-  private readonly keepsAlive = (): boolean =>
-    this.connection?.isAwaited === true && (this.isReferenced || this.full !== undefined);
+  private [kWaiting]: ((error?: Error) => void)[] = [];
+  private [kFull]: Done | undefined = undefined;
+  private [kIdle]: { cancel(): void } | undefined = undefined;
+  private [kKeepAliveMs]: number | undefined = undefined;
+  private [kIsReferenced] = true;
+  private readonly [kOnread]: Options["onread"];
+  private [kUnread]: Buffer | undefined = undefined;
+  private readonly [kKeepsAlive] = (): boolean =>
+    this[kConnection]?.isAwaited === true && (this[kIsReferenced] || this[kFull] !== undefined);
 
   private declare readonly [owner]: AppProcess;
 
@@ -149,14 +169,14 @@ export class Socket extends Duplex {
     });
     Object.defineProperty(this, owner, { value: proc });
     this.setKeepAlive(options.keepAlive, options.keepAliveInitialDelay);
-    this.onread = options.onread;
-    if (this.onread) this.on("resume", () => this.callOnread(Buffer.alloc(0)));
+    this[kOnread] = options.onread;
+    if (this[kOnread]) this.on("resume", () => this[kCallOnread](Buffer.alloc(0)));
     noteOpened(this);
   }
 
   /** The node at the other end, from the call of `connect` on. */
   get peerNode(): string | undefined {
-    return this.connection?.peer;
+    return this[kConnection]?.peer;
   }
   get localFamily(): string | undefined {
     return this.remoteFamily;
@@ -165,19 +185,19 @@ export class Socket extends Duplex {
     return this.connecting;
   }
   get pending(): boolean {
-    return this.connection === undefined || this.connecting;
+    return this[kConnection] === undefined || this.connecting;
   }
   get readyState(): string {
     if (this.connecting) return "opening";
-    if (this.connection === undefined || this.destroyed) return "closed";
+    if (this[kConnection] === undefined || this.destroyed) return "closed";
     if (this.readable && this.writable) return "open";
     return this.readable ? "readOnly" : this.writable ? "writeOnly" : "closed";
   }
   get bytesWritten(): number {
-    return this.written + this.writableLength;
+    return this[kWritten] + this.writableLength;
   }
   get _bytesDispatched(): number {
-    return this.written;
+    return this[kWritten];
   }
   get bufferSize(): number {
     return this.writableLength;
@@ -216,34 +236,34 @@ export class Socket extends Duplex {
         if (this.destroyed) return;
         this.connecting = false;
         this[owner].failures?.onConnect(this);
-        this.setAddresses(peer, address, port, connection.localPort);
-        this.touch();
-        connection.keepAlive(this.keepAliveMs);
+        this[kSetAddresses](peer, address, port, connection.localPort);
+        this[kTouch]();
+        connection.keepAlive(this[kKeepAliveMs]);
         // As in Node: a reused stream delivers nothing until it has been read once.
         if (!this.isPaused()) this.read(0);
         this.emit("connect");
         this.emit("ready");
-        for (const go of this.waiting.splice(0)) go();
+        for (const go of this[kWaiting].splice(0)) go();
       }),
-      ...this.receiver(address, port),
+      ...this[kReceiver](address, port),
     };
     const connection = this[owner].host.tcp.connect(peer, destination.port, end, undefined, destination);
-    this.connection = connection;
+    this[kConnection] = connection;
     connection.timeouts = options[kernelTimeouts] ?? connection.timeouts;
     this[owner].failures?.onOpen(this, peer, false);
-    this.tap = this[owner].host.instruments?.tap(this[owner], connection);
-    this[owner].handles.add(this.keepsAlive);
+    this[kTap] = this[owner].host.instruments?.tap(this[owner], connection);
+    this[owner].handles.add(this[kKeepsAlive]);
     if (net.isIP(name) === 0) process.nextTick(() => this.emit("lookup", null, address, 4, name));
     return this;
   }
 
   /** Attaches this socket to an incoming connection. `isDual`: the server listens for IPv6 too, and sees all addresses in that form. */
   accepted(connection: Connection, isDual: boolean): this {
-    this.connection = connection;
-    this[owner].handles.add(this.keepsAlive);
+    this[kConnection] = connection;
+    this[owner].handles.add(this[kKeepsAlive]);
     const { peer } = connection;
     this[owner].failures?.onOpen(this, peer, true);
-    this.setAddresses(
+    this[kSetAddresses](
       peer,
       peer === this[owner].host.id ? loopback : this[owner].host.address(peer),
       connection.port,
@@ -254,11 +274,11 @@ export class Socket extends Duplex {
       this.localAddress = `::ffff:${this.localAddress}`;
       this.remoteFamily = "IPv6";
     }
-    connection.end = { connected: () => {}, ...this.receiver(this.remoteAddress!, connection.port) };
+    connection.end = { connected: () => {}, ...this[kReceiver](this.remoteAddress!, connection.port) };
     return this;
   }
 
-  private setAddresses(peer: string, address: string, port: number, localPort: number): void {
+  private [kSetAddresses](peer: string, address: string, port: number, localPort: number): void {
     this.remoteAddress = address;
     this.remotePort = port;
     this.remoteFamily = "IPv4";
@@ -266,13 +286,13 @@ export class Socket extends Duplex {
     this.localPort = localPort;
   }
 
-  private receiver(address: string, port: number) {
+  private [kReceiver](address: string, port: number) {
     const take = (bytes: Buffer): void => {
       this.bytesRead += bytes.length;
       this[owner].failures?.onData(this);
-      this.touch();
-      if (this.onread) this.callOnread(bytes);
-      else if (!this.push(bytes)) this.connection?.pause();
+      this[kTouch]();
+      if (this[kOnread]) this[kCallOnread](bytes);
+      else if (!this.push(bytes)) this[kConnection]?.pause();
     };
     const takeDirectly = this[owner].inContext(take);
     const takeFor = this[owner].inContext((request: string | undefined, bytes: Buffer) => asRequest(request, () => take(bytes)));
@@ -285,44 +305,44 @@ export class Socket extends Duplex {
     };
     return {
       data: (bytes: Buffer) => {
-        if (this.tap === undefined) takeDirectly(bytes);
-        else this.tap.receive(bytes, (request) => this.destroyed || takeFor(request, bytes));
+        if (this[kTap] === undefined) takeDirectly(bytes);
+        else this[kTap].receive(bytes, (request) => this.destroyed || takeFor(request, bytes));
       },
-      ended: () => (this.tap === undefined ? end() : this.tap.receive(Buffer.alloc(0), () => this.destroyed || end())),
+      ended: () => (this[kTap] === undefined ? end() : this[kTap].receive(Buffer.alloc(0), () => this.destroyed || end())),
       failed: (code: string, during: string) => {
         const refused = this.connecting;
         this.connecting = false;
-        this.connection = undefined;
+        this[kConnection] = undefined;
         const error = refused ? socketError(code, "connect", address, port) : socketError(code, during);
         this[owner].failures?.onBreak(this, error);
         if (during === "read") afterMicrotasks(() => this.destroy(error));
         else this.destroy(error);
       },
       drained: () => {
-        const { full } = this;
-        this.full = undefined;
+        const full = this[kFull];
+        this[kFull] = undefined;
         full?.();
       },
     };
   }
 
   /** With the option `onread`, data goes to its callback instead of the stream. The callback pauses the socket by returning false. */
-  private callOnread(bytes: Buffer): void {
-    const { buffer: given, callback } = this.onread!;
-    let rest = this.unread === undefined ? bytes : Buffer.concat([this.unread, bytes]);
+  private [kCallOnread](bytes: Buffer): void {
+    const { buffer: given, callback } = this[kOnread]!;
+    let rest = this[kUnread] === undefined ? bytes : Buffer.concat([this[kUnread], bytes]);
     while (rest.length > 0 && !this.isPaused()) {
       const buffer = typeof given === "function" ? given() : given;
       const count = rest.copy(buffer);
       rest = rest.subarray(count);
       if (callback.call(this, count, buffer) === false) this.pause();
     }
-    this.unread = rest.length === 0 ? undefined : rest;
-    if (this.isPaused()) this.connection?.pause();
+    this[kUnread] = rest.length === 0 ? undefined : rest;
+    if (this.isPaused()) this[kConnection]?.pause();
     else this._read();
   }
 
   override _read(): void {
-    if (!this[owner].dead) this.connection?.resume();
+    if (!this[owner].dead) this[kConnection]?.resume();
   }
 
   /** As in Node, a socket that has ended because its peer did fails a write with EPIPE. */
@@ -338,34 +358,34 @@ export class Socket extends Duplex {
   }
 
   override _write(chunk: Buffer | string, encoding: BufferEncoding, done: Done): void {
-    this.send([typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk], done);
+    this[kSend]([typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk], done);
   }
 
   override _writev(chunks: { chunk: Buffer | string; encoding: BufferEncoding }[], done: Done): void {
-    this.send(
+    this[kSend](
       chunks.map(({ chunk, encoding }) => (typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk)),
       done,
     );
   }
 
-  protected send(chunks: Buffer[], done: Done): void {
+  protected [kSend](chunks: Buffer[], done: Done): void {
     if (this.connecting) {
-      this.waiting.push((error) => (error === undefined ? this.send(chunks, done) : done(error)));
+      this[kWaiting].push((error) => (error === undefined ? this[kSend](chunks, done) : done(error)));
       return;
     }
-    if (this.connection === undefined || this.connection.failure !== undefined || this[owner].dead) {
-      const error = socketError(this.connection?.failure ?? "EPIPE", "write");
+    if (this[kConnection] === undefined || this[kConnection].failure !== undefined || this[owner].dead) {
+      const error = socketError(this[kConnection]?.failure ?? "EPIPE", "write");
       this[owner].failures?.onBreak(this, error);
       done(error);
       return;
     }
     const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
-    this.touch();
-    this.written += bytes.length;
+    this[kTouch]();
+    this[kWritten] += bytes.length;
     this[owner].failures?.onSend(this);
     // An HTTP response is mutated separately, as a "reply".
     const isResponse = this.server !== null && Reflect.get(this, "_httpMessage") != null;
-    const { connection, tap } = this;
+    const [connection, tap] = [this[kConnection], this[kTap]];
     let hasRoom = true;
     const write = (): void => {
       hasRoom = (!isResponse && isMutated(this[owner], "send")) || connection.write(bytes);
@@ -373,17 +393,17 @@ export class Socket extends Duplex {
     if (tap === undefined) write();
     else tap.send(bytes, write);
     if (hasRoom) done();
-    else this.full = done;
+    else this[kFull] = done;
   }
 
   override _final(done: Done): void {
     if (this.connecting) {
-      this.waiting.push((error) => error === undefined && this._final(done));
+      this[kWaiting].push((error) => error === undefined && this._final(done));
       return;
     }
     if (!this[owner].dead) {
-      this.tap?.flush();
-      this.connection?.finish();
+      this[kTap]?.flush();
+      this[kConnection]?.finish();
     }
     done();
   }
@@ -392,14 +412,14 @@ export class Socket extends Duplex {
     noteFailure(this[owner], this);
     this[owner].failures?.onClose(this, error);
     this.connecting = false;
-    this.idle?.cancel();
-    const { connection, full } = this;
-    this.connection = undefined;
-    this.full = undefined;
-    const waiting = this.waiting.splice(0);
-    this[owner].handles.delete(this.keepsAlive);
+    this[kIdle]?.cancel();
+    const [connection, full] = [this[kConnection], this[kFull]];
+    this[kConnection] = undefined;
+    this[kFull] = undefined;
+    const waiting = this[kWaiting].splice(0);
+    this[owner].handles.delete(this[kKeepsAlive]);
     if (!this[owner].dead) {
-      this.tap?.flush();
+      this[kTap]?.flush();
       connection?.close();
     }
     full?.(error);
@@ -417,15 +437,15 @@ export class Socket extends Duplex {
     server._emitCloseIfDrained?.();
   }
 
-  protected touch(): void {
-    if (this.timeout !== undefined && this.timeout > 0) this.watch();
+  protected [kTouch](): void {
+    if (this.timeout !== undefined && this.timeout > 0) this[kWatch]();
   }
 
-  private watch(): void {
-    this.idle?.cancel();
-    this.idle = this[owner]
+  private [kWatch](): void {
+    this[kIdle]?.cancel();
+    this[kIdle] = this[owner]
       .after(this.timeout ?? 0, () => {
-        this.idle = undefined;
+        this[kIdle] = undefined;
         this[owner].failures?.onTimeout(this);
         this.emit("timeout");
       })
@@ -437,9 +457,9 @@ export class Socket extends Duplex {
     checkDuration("msecs", ms);
     if (listener !== undefined) checkFunction("callback", listener);
     this.timeout = ms;
-    this.idle?.cancel();
-    this.idle = undefined;
-    if (ms > 0) this.watch();
+    this[kIdle]?.cancel();
+    this[kIdle] = undefined;
+    if (ms > 0) this[kWatch]();
     if (listener !== undefined) {
       if (ms > 0) this.once("timeout", listener);
       else this.removeListener("timeout", listener);
@@ -452,24 +472,24 @@ export class Socket extends Duplex {
   }
   setKeepAlive(enable = false, delayMs = 0): this {
     // Linux counts it in seconds, and takes two hours where it is 0.
-    this.keepAliveMs = enable ? Math.floor(delayMs / 1_000) * 1_000 || 7_200_000 : undefined;
-    if (!this.connecting && !this[owner].dead) this.connection?.keepAlive(this.keepAliveMs);
+    this[kKeepAliveMs] = enable ? Math.floor(delayMs / 1_000) * 1_000 || 7_200_000 : undefined;
+    if (!this.connecting && !this[owner].dead) this[kConnection]?.keepAlive(this[kKeepAliveMs]);
     return this;
   }
   ref(): this {
-    this.isReferenced = true;
+    this[kIsReferenced] = true;
     return this;
   }
   unref(): this {
-    this.isReferenced = false;
+    this[kIsReferenced] = false;
     return this;
   }
   address(): object {
     return this.localAddress === undefined ? {} : { address: this.localAddress, port: this.localPort, family: this.localFamily };
   }
   resetAndDestroy(): this {
-    if (!this[owner].dead) this.connection?.reset();
-    this.connection = undefined;
+    if (!this[owner].dead) this[kConnection]?.reset();
+    this[kConnection] = undefined;
     return this.destroy();
   }
   destroySoon(): void {

@@ -8,7 +8,7 @@ import type { TlsError } from "../../machine/tls/errors.ts";
 import { parseCertificate } from "../../machine/tls/signatures.ts";
 import type { AppProcess } from "../app-process.ts";
 import { withCode } from "../builtins/arguments.ts";
-import { Socket, socketError } from "../builtins/net.ts";
+import { kSend, kTouch, kWritten, Socket, socketError } from "../builtins/net.ts";
 import { permit } from "../escapes.ts";
 import type { Context } from "./context.ts";
 import { explainDate } from "./dates.ts";
@@ -126,7 +126,7 @@ export class TlsSocket extends Socket {
   private onConnect(): void {
     this.connecting = false;
     this.copyAddresses();
-    this.touch();
+    this[kTouch]();
     this.emit("connect");
     this.emit("ready");
     this.start();
@@ -143,7 +143,7 @@ export class TlsSocket extends Socket {
   /** Null is the end of the connection. Returns whether there is room for more. */
   private receive(bytes: Buffer | null): boolean {
     if (this.destroyed || this[state].hasEnded) return true;
-    this.touch();
+    this[kTouch]();
     // Checking a signature looks like work for the thread pool, although it is synchronous.
     if (bytes !== null) return this.handle(permit(() => this[state].client.receive(bytes)));
     this.onEnd();
@@ -233,15 +233,15 @@ export class TlsSocket extends Socket {
     return !this.destroyed;
   }
 
-  protected override send(chunks: Buffer[], done: Done): void {
+  protected override [kSend](chunks: Buffer[], done: Done): void {
     const own = this[state];
     if (this.secureConnecting) {
-      own.waiting = (error) => (error ? done(error) : this.send(chunks, done));
+      own.waiting = (error) => (error ? done(error) : this[kSend](chunks, done));
       return;
     }
     const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
-    this.touch();
-    this.written += bytes.length;
+    this[kTouch]();
+    this[kWritten] += bytes.length;
     if (bytes.length === 0) done();
     else own.plain.write(own.client.send(bytes), done);
   }
