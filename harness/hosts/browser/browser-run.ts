@@ -16,7 +16,10 @@ const turnAwayUs = 100_000;
 const wakeTimer = "task";
 /** Long enough for any page to leave, in µs. */
 const closingUs = 100_000;
-/** A power cut loses the commits up to one of these ages, in µs. */
+/**
+ * A power cut loses the commits up to one of these ages, in µs. At 0, a crashed browser has just written all its storages. No edit is
+ * excused then, so a page that loses edits by itself cannot hide behind its other writes.
+ */
 const lostAgesUs = [0, 100_000, 1_000_000, 5_000_000, writeBackUs];
 
 export class BrowserRun implements Browsers {
@@ -108,7 +111,9 @@ export class BrowserRun implements Browsers {
     const { profile } = this.placeOf(id);
     if (how === "reload" || profile.slots.some(({ load }) => load !== undefined)) return;
     if (isPowerCut || (how === "kill" && strike !== undefined)) for (const worker of [...profile.workers]) worker.end("kill");
-    if (isPowerCut) this.crash(id, { cause: "power-cut", lostUs: this.lostAgeUs(profile, strike) });
+    const lostUs = this.lostAgeUs(profile, strike);
+    if (lostUs === 0 && strike?.unsynced === undefined) profile.disk.flush();
+    if (isPowerCut) this.crash(id, { cause: "power-cut", lostUs });
     else if (how === "kill" && strike !== undefined) this.crash(id, { cause: "kill", lostUs: 0 });
     else profile.disk.flush();
   }

@@ -72,7 +72,7 @@ describe("a kill", () => {
 describe("a power cut", () => {
   it("loses a varying number of the last commits", async () => {
     const left = await leftAfter({ "power-cut": "profile1" }, 4_500, undefined, 12);
-    expect(new Set(left)).toEqual(new Set(["- - 4", "- - 3", "- - -"]));
+    expect(new Set(left)).toEqual(new Set(["4 n=4 4", "- - 4", "- - 3", "- - -"]));
   });
 
   it.each([
@@ -94,7 +94,7 @@ describe("a power cut", () => {
 });
 
 describe("an edit", () => {
-  const verdicts = async (add: string, read: string, fault: object) => {
+  const verdicts = async (add: string, read: string, fault: object, seeds = 2) => {
     const page = `import { runNode } from "seedquake/node"; ${withDatabase}
       runNode((ctx) => ({
         async onRequest(request) {
@@ -105,7 +105,7 @@ describe("an edit", () => {
       }));`;
     const workload = { edits: { operations: 12, within: "4s", mix: { add: 1 } } };
     const scenario = { workload, check: "keeps-edits", settle: "15s" };
-    return (await runPages({ page, faults: [at(fault, 3_000)], scenario, seeds: 2 })).map(
+    return (await runPages({ page, faults: [at(fault, 3_000)], scenario, seeds })).map(
       ({ run }) => run.violation?.code ?? run.verdict,
     );
   };
@@ -117,6 +117,11 @@ describe("an edit", () => {
     ["await new Promise((resolve) => (store().put(item, item).onsuccess = resolve))", "await stored()", powerCut],
   ])("may vanish if the browser has discarded its write: %s", async (add, read, fault) => {
     expect(await verdicts(add, read, fault)).toEqual(["valid", "valid"]);
+  });
+
+  it("is missed in some runs although a discarded write came with it", async () => {
+    const add = "localStorage.at = Date.now(); setTimeout(() => store().put(item, item), 2500)";
+    expect(new Set(await verdicts(add, "await stored()", { kill: "profile1" }, 12))).toEqual(new Set(["valid", "lost"]));
   });
 
   it("must survive if the browser has only discarded other writes", async () => {
