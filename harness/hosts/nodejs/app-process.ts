@@ -172,7 +172,7 @@ export class AppProcess {
   /** Called with the path of each call of node:fs, before it is looked up. */
   beforeFileCall: (path: string) => void = () => {};
   /** If set, each read of a whole Blob waits for the promise that it returns. */
-  beforeBlobRead: (() => Promise<void>) | undefined = undefined;
+  beforeBlobRead: ((bytes: number) => Promise<void>) | undefined = undefined;
   /** Called when the program asks for a file that is not there. */
   missed: (path: string, isNeeded: boolean) => void = () => {};
 

@@ -1,6 +1,5 @@
 /** A page's `fetch`, `Request` and `sendBeacon`. There is no CORS. */
 
-import { standingFor } from "../../nodejs/builtins/like.ts";
 import { noteRequest } from "../../nodejs/diagnostics/request-lines.ts";
 import { realFetch } from "../../nodejs/fetch/dispatcher.ts";
 import { sizeOfBody } from "../../nodejs/network/body-size.ts";
@@ -8,6 +7,7 @@ import { blobAt } from "../apis/blob-urls.ts";
 import { Body, BodyFeed, networkError } from "./body.ts";
 import { type Call, readCall } from "./call.ts";
 import { HttpClient } from "./http-client.ts";
+import { createRequestClass } from "./request-class.ts";
 import { createResponse } from "./response.ts";
 import type { NetworkScope } from "./scope.ts";
 import { fetchSiteFile } from "./site-files.ts";
@@ -78,10 +78,5 @@ export function createFetch(scope: NetworkScope, builtin: (name: string) => unkn
     fetch(url, { method: "POST", body, keepalive: true, credentials: "include" }).catch(() => {});
     return true;
   };
-  class PageRequest extends Request {
-    constructor(input: unknown, init?: RequestInit) {
-      super(absolute(input), init);
-    }
-  }
-  return { fetch, sendBeacon, Request: standingFor(Request, Object.defineProperty(PageRequest, "name", { value: "Request" })) };
+  return { fetch, sendBeacon, Request: createRequestClass(absolute) };
 }

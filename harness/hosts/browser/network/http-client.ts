@@ -122,6 +122,11 @@ export class Exchange implements LinkListener {
     this.finish(false);
   }
 
+  /** Discards the body. The connection is used again if all of the response has arrived. */
+  skipBody(): void {
+    this.finish(false, this.whole?.keepsAlive === true && this.client.scope.isAlive);
+  }
+
   leaveQueue(): void {
     this.waitTimer?.cancel();
     this.place?.leave();

@@ -47,7 +47,7 @@ function openEncrypted({ app }: NetworkScope, builtin: (name: string) => unknown
   return link;
 }
 
-/** Returns undefined if there is no such host. */
+/** Returns undefined if there is no such host, or if the page has ended and would have to run TLS. */
 export function openLink(
   scope: NetworkScope,
   builtin: (name: string) => unknown,
@@ -55,7 +55,7 @@ export function openLink(
   listener: LinkListener,
 ): Link | undefined {
   const { app } = scope;
-  if (isEncrypted(app, url)) return openEncrypted(scope, builtin, url, listener);
+  if (isEncrypted(app, url)) return scope.isAlive ? openEncrypted(scope, builtin, url, listener) : undefined;
   const route = findRoute(app, url.hostname, Number(url.port || (url.protocol === "https:" ? 443 : 80)));
   if (route === undefined) return undefined;
   let early: Buffer | undefined;

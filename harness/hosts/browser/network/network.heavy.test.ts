@@ -1,6 +1,8 @@
 /** What the network clients of pages and roles do under faults, which the probes in Chromium and Node.js cannot have. */
 
-import { describe, expect, it } from "vitest";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type PageRun, runPage } from "../testing/pages.ts";
 
 const server = `
@@ -19,11 +21,14 @@ const server = `
     else if (path === "packed") response.setHeader("content-encoding", { raw: "deflate", broken: "gzip" }[more] ?? more).end(packers[more]("plain"));
     else if (path === "large") response.end("x".repeat(8e6), () => console.log("sent"));
     else if (path === "away") response.writeHead(302, { location: "http://server:3000/" }).end();
+    else if (path === "moved") response.writeHead(308, { location: "/new" }).end();
+    else if (path === "port") response.setHeader("connection", "keep-alive").end(String(request.socket.remotePort));
     else response.end([referer, origin, site, authorization].join(" "));
   }).on("upgrade", (request, socket) => {
     const accept = createHash("sha1").update(request.headers["sec-websocket-key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").digest("base64");
     socket.on("error", () => {});
     socket.write("HTTP/1.1 101 OK\\r\\nUpgrade: websocket\\r\\nConnection: Upgrade\\r\\nSec-WebSocket-Protocol: a\\r\\nSec-WebSocket-Accept: " + accept + "\\r\\n\\r\\n");
+    if (request.url === "/bye") socket.write(Buffer.from([0x88, 2, 0x03, 0xf4]));
     console.log("socket", request.headers.authorization);
   }).listen(3000);`;
 
@@ -62,10 +67,27 @@ describe("TCP keep-alive", () => {
 });
 
 describe("a role", () => {
+  it("may add members of any name to its sockets", async () => {
+    const own = `import { createServer } from "node:net";
+      createServer((socket) => {
+        Object.assign(socket, { idle: true, connection: {}, waiting: 0, send: (text) => socket.write(text, () => socket.destroy()) });
+        socket.on("error", (error) => console.log(error.message)).send("hello");
+      }).listen(3000);`;
+    const code = `const { connect } = await import("node:net"); for await (const data of connect(3000, "server")) log(String(data)); log("end");`;
+    const { lines } = await run(code, 1, { role: roles.role, server: own });
+    expect([lines("tab"), lines("server")]).toEqual([["hello", "end"], []]);
+  });
+
   it("connects for only 10 s", async () => {
     const code = `new WebSocket("ws://server:3000").onerror = ({ error }) => log(error.code); log(await text("http://server:3000/"));`;
     const { timed } = await run(code, 20, { role: roles.role, faults: [{ partition: "server", at: "10ms", for: "15s" }] });
     expect(timed("tab").map(inSeconds)).toEqual(Array(2).fill("10 s: UND_ERR_CONNECT_TIMEOUT"));
+  });
+
+  it("uses a connection again for only 4 s", async () => {
+    const code = `const port = () => text("http://server:3000/port"); let last = await port();
+      for (const ms of [3800, 4200]) { await sleep(ms); log(last === (last = await port())); }`;
+    expect((await run(code, 10, { role: roles.role })).lines("tab")).toEqual(["true", "false"]);
   });
 
   it("may give a WebSocket headers", async () => {
@@ -76,7 +98,49 @@ describe("a role", () => {
   });
 });
 
+describe("a page's WebSocket", () => {
+  // Chromium 156 fired the same event after 2.1 s.
+  it("closes although the server keeps the connection open after its close frame", async () => {
+    const code = `new WebSocket("ws://server:3000/bye", "a").onclose = ({ code, wasClean }) => log(code, wasClean);`;
+    expect((await run(code, 5)).timed("tab").map(inSeconds)).toEqual(["2 s: 1012 true"]);
+  });
+});
+
+describe("a page's Blob", () => {
+  // In Chromium 156, the second read ended first in none of 30 tries with 100 kB, and in all with 10 MB.
+  it.each([
+    [1e5, ["first", "second"]],
+    [1e7, ["second", "first"]],
+  ])("of %i bytes is read in the order %s", async (bytes, order) => {
+    const code = `new Blob([new Uint8Array(${bytes})]).arrayBuffer().then(() => log("first")); new Blob(["second"]).text().then(log);`;
+    expect((await run(code, 1)).lines("tab")).toEqual(order);
+  });
+});
+
 describe("a page's fetch", () => {
+  it("follows the redirect of a beacon after the page has ended", async () => {
+    const code = `addEventListener("pagehide", () => navigator.sendBeacon("/moved", "edit"));`;
+    const { lines } = await run(code, 2, { faults: [{ terminate: "tab", at: "1s", for: "500ms" }] });
+    expect(lines("server")).toEqual(["stores moved", "stores new"]);
+  });
+
+  it.each([
+    "request",
+    "request.clone().clone()",
+    "new Request(request)",
+  ])("of %s is aborted after a garbage collection", async (input) => {
+    setFlagsFromString("--expose-gc");
+    vi.stubGlobal("collectGarbage", runInNewContext("gc"));
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const code = `const controller = new AbortController();
+      const send = (request) => fetch(${input});
+      const reading = (await send(new Request("/stream", { signal: controller.signal }))).text();
+      for (let i = 0; i < 2; i++) { await sleep(10); collectGarbage(); }
+      controller.abort();
+      log(await reading.catch((error) => error.name));`;
+    expect((await run(code, 1)).lines("tab")).toEqual(["AbortError"]);
+  });
+
   it("resends a request only if its connection was reused, and states that", async () => {
     const code = `const post = () => text("/crash", { method: "POST" }); log(await post()); await text("/"); log(await post());`;
     const { lines, run: result } = await run(code, 1);

@@ -16,5 +16,5 @@ export const chromiumPolicy = {
   /** For each origin over HTTP/1.1, in all tabs of a profile together. */
   maxConnections: 6,
   // Chromium does offer compression, which changes nothing for a page but costs time.
-  webSocket: { handshakeMs: 240_000, closeMs: 60_000, reportsLostConnection: false, compresses: false },
+  webSocket: { handshakeMs: 240_000, closeMs: 60_000, lingerMs: 2_000, reportsLostConnection: false, compresses: false },
 } as const satisfies NetworkPolicy & { readonly idleMs: number; readonly maxConnections: number };

@@ -70,7 +70,7 @@ function sendOnce(client: HttpClient, call: Call, onHead: (head: HttpMessage) =>
     {
       onHead(head) {
         if (usesCookies && head.setCookies.length > 0) profile.cookies.add(url, head.setCookies, app.host.now());
-        if (client.scope.isAlive) body = onHead(head);
+        body = onHead(head);
       },
       onData: (bytes) => body?.onData(bytes),
       onEnd(isComplete) {
@@ -84,51 +84,51 @@ function sendOnce(client: HttpClient, call: Call, onHead: (head: HttpMessage) =>
   return exchange;
 }
 
-/** Resolves in a task, when the head of the response has arrived or the request has failed. */
-function requestHead(client: HttpClient, call: Call): Promise<{ head: HttpMessage; body: Body; abort(): void } | undefined> {
+/**
+ * Follows redirects without a task of the page, because a request with `keepalive` goes on after its page has ended.
+ * `settle` gets the response when its head has arrived, or undefined for a network error.
+ */
+function follow(client: HttpClient, call: Call | undefined, redirects: number, settle: (response?: Response) => void): void {
   const { scope } = client;
-  return new Promise((resolve) => {
+  const isSameOrigin = call?.url.origin === scope.url.origin;
+  if (call === undefined || redirects > maxRedirects || (call.mode === "same-origin" && !isSameOrigin)) {
+    settle();
+    return;
+  }
+  let hasHead = false;
+  const onHead = ({ status, statusText, headers }: HttpMessage): BodyListener | undefined => {
+    hasHead = true;
+    const url = call.url.href.replace(/#.*/, "");
+    const location: string | undefined = headers["location"];
+    if (redirectStatuses.includes(status) && (location !== undefined || call.redirect !== "follow")) {
+      exchange.skipBody();
+      // The page learns only that there was a redirect.
+      if (call.redirect === "manual")
+        settle(createResponse({ type: "opaqueredirect", url, redirected: false, status: 0, statusText: "", headers: {} }));
+      else if (scope.isAlive || call.keepalive)
+        follow(client, call.redirect === "follow" ? redirected(call, status, location!) : undefined, redirects + 1, settle);
+      return undefined;
+    }
+    if (!scope.isAlive) return undefined;
     const feed = new BodyFeed(scope, call.signal);
-    let hasHead = false;
-    const onHead = (head: HttpMessage): BodyListener => {
-      const body = new Body(feed);
-      hasHead = true;
-      scope.post("network", () => resolve({ head, body, abort: () => feed.source!.abort() }));
-      return decoding(client, head.headers["content-encoding"]?.toLowerCase() ?? "", feed);
-    };
-    // A signal rejects the promise at once, and not in a task.
-    const onEnd = (): void => {
-      if (call.signal?.aborted === true) resolve(undefined);
-      else if (!hasHead) scope.post("network", () => resolve(undefined));
-    };
-    feed.source = sendOnce(client, call, onHead, onEnd);
-  });
+    feed.source = exchange;
+    const type = isSameOrigin ? "basic" : "cors";
+    settle(createResponse({ type, url, redirected: redirects > 0, status, statusText, headers }, new Body(feed)));
+    return decoding(client, headers["content-encoding"]?.toLowerCase() ?? "", feed);
+  };
+  const exchange = sendOnce(client, call, onHead, () => hasHead || settle());
 }
 
 /**
- * Resolves to undefined for a network error.
- * @throws the reason of the call's signal.
+ * Resolves in a task, and to undefined for a network error.
+ * @throws the reason of the call's signal, at once and not in a task.
  */
-export async function transfer(client: HttpClient, first: Call): Promise<Response | undefined> {
-  const { origin } = client.scope.url;
-  let call: Call | undefined = first;
-  for (let redirects = 0; call !== undefined && redirects <= maxRedirects; redirects++) {
-    if (call.mode === "same-origin" && call.url.origin !== origin) break;
-    const arrived = await requestHead(client, call);
-    call.signal?.throwIfAborted();
-    if (arrived === undefined) break;
-    const { status, statusText, headers } = arrived.head;
-    const url = call.url.href.replace(/#.*/, "");
-    const location: string | undefined = headers["location"];
-    if (!redirectStatuses.includes(status) || (location === undefined && call.redirect === "follow")) {
-      const type = call.url.origin === origin ? "basic" : "cors";
-      return createResponse({ type, url, redirected: redirects > 0, status, statusText, headers }, arrived.body);
-    }
-    arrived.abort();
-    // The page learns only that there was a redirect.
-    if (call.redirect === "manual")
-      return createResponse({ type: "opaqueredirect", url, redirected: false, status: 0, statusText: "", headers: {} });
-    call = call.redirect === "follow" ? redirected(call, status, location!) : undefined;
-  }
-  return undefined;
+export async function transfer(client: HttpClient, call: Call): Promise<Response | undefined> {
+  const response = await new Promise<Response | undefined>((resolve) =>
+    follow(client, call, 0, (result) =>
+      call.signal?.aborted === true ? resolve(undefined) : client.scope.post("network", () => resolve(result)),
+    ),
+  );
+  call.signal?.throwIfAborted();
+  return response;
 }

@@ -9,7 +9,7 @@ export function blobReads(): Record<string, unknown> {
   const names = ["arrayBuffer", "bytes", "text"].filter((name) => name in Blob.prototype);
   const delayed = (real: () => Promise<unknown>) =>
     function (this: Blob): Promise<unknown> {
-      const wait = currentProcess()?.beforeBlobRead?.();
+      const wait = currentProcess()?.beforeBlobRead?.(this.size);
       return wait === undefined ? real.call(this) : wait.then(() => real.call(this));
     };
   return Object.fromEntries(names.map((name) => [name, delayed(Reflect.get(Blob.prototype, name))]));

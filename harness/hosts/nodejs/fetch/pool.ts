@@ -18,7 +18,7 @@ export function createSender(proc: AppProcess, http: () => HttpModule, builtin: 
         keepAlive: true,
         keepAliveMsecs: nodePolicy.keepAliveMs,
         scheduling: "lifo",
-        timeout: 5_000,
+        timeout: nodePolicy.idleMs,
       });
       const createConnection = (target: Parameters<typeof connect>[1]): unknown =>
         connect({ proc, builtin, policy: nodePolicy }, target, isSecure);

@@ -13,6 +13,8 @@ export interface NetworkPolicy {
     readonly handshakeMs: number;
     /** How long `close()` waits for the server. */
     readonly closeMs?: number;
+    /** How long it waits for the server to close the connection, once both have sent their close frames. */
+    readonly lingerMs?: number;
     /** Whether an open socket fires `error` before `close` if its connection ends without a close frame. */
     readonly reportsLostConnection: boolean;
     /** Whether it offers permessage-deflate. */
@@ -27,5 +29,7 @@ export const nodePolicy = {
   connectMs: 10_000,
   /** How long `fetch` waits for the head of a response, and for each part of its body. */
   responseMs: 300_000,
+  /** How long `fetch` keeps an unused connection. It is less than the 5 s after which many servers close one. */
+  idleMs: 4_000,
   webSocket: { handshakeMs: 300_000, reportsLostConnection: true, compresses: true },
-} as const satisfies NetworkPolicy & { readonly responseMs: number };
+} as const satisfies NetworkPolicy & { readonly responseMs: number; readonly idleMs: number };

@@ -99,7 +99,11 @@ class Channel {
     this.after(scope.policy.webSocket.handshakeMs, () =>
       failConnection(client, markError(new Error("Opening handshake has timed out"), { what: "a timeout" })),
     );
-    client.on("upgrade", (response: IncomingMessage) => scope.onUpgrade?.(url, response));
+    client.on("upgrade", (response: IncomingMessage) => {
+      scope.onUpgrade?.(url, response);
+      // The package ends its side of the connection when the closing handshake is complete.
+      response.socket.once("finish", () => this.after(scope.policy.webSocket.lingerMs, () => client.terminate()));
+    });
     client.on("open", () => {
       this.timer?.cancel();
       scope.queueTask(() => this.onOpen());
