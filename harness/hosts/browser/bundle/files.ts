@@ -11,6 +11,7 @@ import { isTypeScript, Resolver } from "../../nodejs/modules/resolve.ts";
 import { readCode, readWithStandIns } from "../../nodejs/modules/sources.ts";
 import { moduleSyntax, withDecoratorMetadataCached } from "../../nodejs/modules/translate.ts";
 import { wasmAsModule } from "../../nodejs/modules/wasm-imports.ts";
+import { withMapComment } from "./built-maps.ts";
 import { withGlobs } from "./glob.ts";
 import { codeOfHtml, type HtmlPage } from "./html.ts";
 import { emptyModule, substitute } from "./imports.ts";
@@ -117,6 +118,6 @@ export class ModuleFiles {
     if (!isOfUser(file)) return text.replace(/(?<=^\/[/*][#@] )sourceMappingURL=/gm, "");
     for (const name of factNamesIn(text)) this.facts.add(name);
     const isNative = this.resolver.manifestAbove(dirname(file))?.type === "module";
-    return withDecoratorMetadataCached(text, file, isNative, this.resolver.configOf(file)?.config.compilerOptions) ?? text;
+    return withDecoratorMetadataCached(text, file, isNative, this.resolver.configOf(file)?.config.compilerOptions) ?? withMapComment(text, file);
   }
 }

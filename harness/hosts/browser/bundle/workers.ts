@@ -11,6 +11,7 @@ import { dirname, join, resolve } from "node:path";
 import { parse } from "acorn";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
+import { mapBeside } from "./built-maps.ts";
 import { urlPathOf } from "./urls.ts";
 
 /** By the path of a URL: the file. */
@@ -96,7 +97,7 @@ export async function bundleWorkers(
         throw error;
       });
     findNamedScripts(text, file, root, named);
-    return { text, file, hash: createHash("sha256").update(text).digest("hex").slice(0, 16) };
+    return { text, file, map: mapBeside(file), hash: createHash("sha256").update(text).digest("hex").slice(0, 16) };
   };
   const workers: Record<string, PackedWorker> = {};
   // The loop also sees what is added meanwhile.

@@ -64,7 +64,7 @@ function declarationsOf(program: Program): Map<string, boolean> {
 }
 
 /** @throws SyntaxError */
-function compile(text: string, file: string, isModule: boolean): Compiled {
+function compile(text: string, file: string, isModule: boolean, map: string | undefined): Compiled {
   const program = parse(text, { ecmaVersion: "latest", sourceType: isModule ? "module" : "script" });
   const isStrict = isModule || program.body.some((node) => "directive" in node && node.directive === "use strict");
   const assigned = new Set<string>();
@@ -74,7 +74,7 @@ function compile(text: string, file: string, isModule: boolean): Compiled {
     ([name, isVar]) => `__share("${name}", () => ${name}, (__value) => { ${name} = __value; }, ${isVar});`,
   );
   const head = `with (__names) return ${isModule ? "async " : ""}function () { ${isStrict ? '"use strict";' : ""} ${shares.join(" ")}`;
-  noteSource(file, text, undefined);
+  noteSource(file, text, map);
   const code = `${head}\n${text.replace(/^#!/, "//")}\n};`;
   return {
     bind: compileFunction(code, ["__names", "__share"], { filename: file, lineOffset: -1 }) as Compiled["bind"],
@@ -82,17 +82,18 @@ function compile(text: string, file: string, isModule: boolean): Compiled {
   };
 }
 
-/** `file`: its name in stack traces. */
+/** `file`: its name in stack traces. `map`: its source map, as JSON. */
 export function runPlainScript(
   { load, global }: { readonly load: PageLoad; readonly global: object },
   text: string,
   file: string,
   type: "classic" | "module",
+  map?: string,
 ): unknown {
   if (type === "module" && moduleSyntax.test(text))
     endRun(load.app, "a worker's script from a blob or a data URL has `import` or `export`; put the script into a file");
   const key = [type, file, text].join("\0");
-  const compiled = known.get(key) ?? outsideProcess(() => compile(text, file, type === "module"));
+  const compiled = known.get(key) ?? outsideProcess(() => compile(text, file, type === "module", map));
   if (known.size < maxKnown) known.set(key, compiled);
   const { published } = load.app;
   const isOwn = (name: string): boolean => Object.hasOwn(global, name) || name in Object.getPrototypeOf(global);

@@ -29,7 +29,7 @@ const compiled = new WeakMap<PackedProgram, Code>();
 
 function runnerOf(packed: PackedWorker, load: PageLoad): Run {
   if ("error" in packed) endRun(load.app, packed.error);
-  if ("text" in packed) return (scope, type) => runPlainScript(scope, packed.text, packed.file, type);
+  if ("text" in packed) return (scope, type) => runPlainScript(scope, packed.text, packed.file, type, packed.map);
   if (!compiled.has(packed.program)) compiled.set(packed.program, new Code(packed.program, []));
   return (scope) => runBundle(compiled.get(packed.program)!, scope.scriptHost);
 }

@@ -61,7 +61,7 @@ export interface PackedDocument {
 /** A bundle, a script that needs no bundler, or why the file cannot be bundled. `hash` differs for different code. */
 export type PackedWorker = { readonly hash: string } & (
   | { readonly program: PackedProgram }
-  | { readonly text: string; readonly file: string }
+  | { readonly text: string; readonly file: string; readonly map?: string | undefined }
   | { readonly error: string }
 );
 
