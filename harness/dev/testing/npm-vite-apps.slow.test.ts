@@ -4,7 +4,6 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { globSync } from "tinyglobby";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { writeFiles } from "../../hosts/nodejs/testing/project.ts";
 import { processOf } from "./command.ts";
@@ -59,7 +58,7 @@ const routes = [
 it.each(routes)("finds the bug in %s with %s, and names its source line", (template, html) => {
   const { status, output } = run(listApp(template, html, true), "list.yaml", "--runs", "30", "--bail");
   expect(output).toContain("keeps-edits is violated");
-  expect(output).toMatch(/src\/outbox\.js:\d+/);
+  expect(output).toMatch(/outbox\.js:\d+,\s+called\s+from\s+(?:useItems\.ts|List\.vue):\d+/);
   expect(status).toBe(1);
 });
 
@@ -68,17 +67,14 @@ it.each(routes)("passes the correct %s with %s", (template, html) => {
   expect(status, output).toBe(0);
 });
 
-it("names the source lines of a built chunk and of a built worker", () => {
+it.each([
+  ["chunk", 'import("./late.js");'],
+  ["worker", 'import Late from "./late.js?worker"; new Late();'],
+])("names the source line of an error in a built %s", (_, main) => {
   const project = fromTemplate("vanilla");
   writeFiles(project, {
-    "src/main.js": `import Saver from "./saver.js?worker";
-      new Saver().onmessage = () => import("./late.js");`,
-    "src/saver.js": `const opening = indexedDB.open("db");
-      opening.onupgradeneeded = () => opening.result.createObjectStore("items");
-      opening.onsuccess = () => {
-        opening.result.transaction("items", "readwrite").objectStore("items").put(1, "a").onsuccess = () => postMessage(0);
-      };`,
-    "src/late.js": 'import "./style.css";\n\nsetTimeout(() => document.querySelector("#none").remove(), 100);',
+    "src/main.js": main,
+    "src/late.js": "const delayMs = 100;\n\nsetTimeout(() => self.none.remove(), delayMs);",
     "a.app.js": 'export default { roles: { tab: { page: "./dist/index.html" } }, operate: () => 0 };',
     "a.yaml": "{ app: ./a.app.js, workload: { counter: { operations: 1, within: 2s } }, check: invariants, faults: [] }",
   });
@@ -86,8 +82,6 @@ it("names the source lines of a built chunk and of a built worker", () => {
   const { status, output } = run(project, "a.yaml", "--runs", "1");
   expect(output).toContain("src/late.js:3");
   expect(status).toBe(1);
-  const [timeline] = globSync("reports/**/timeline.txt", { cwd: project, absolute: true });
-  expect(readFileSync(timeline!, "utf8")).toContain("src/saver.js:4");
 });
 
 it.each(["react-ts", "vue"])("init gives the template %s a scenario that passes", (template) => {

@@ -77,8 +77,9 @@ runNode(async (ctx) => {
 const scenarioText = `description: the app loads and does not crash when its tabs are reloaded, closed, hidden and offline
 app: ./page.app.mjs
 workload: { edits: { operations: 20, within: 8s } }
-# Delete this line when page.glue.mjs adds and reads your app's items. Lost edits are not checked until then.
+# Delete these two lines when page.glue.mjs adds and reads your app's items. Lost edits are not checked until then.
 check: invariants
+allow: [responses-not-checked]
 faults: [tolerated]
 runs: 20
 `;

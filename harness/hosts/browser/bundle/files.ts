@@ -118,6 +118,9 @@ export class ModuleFiles {
     if (!isOfUser(file)) return text.replace(/(?<=^\/[/*][#@] )sourceMappingURL=/gm, "");
     for (const name of factNamesIn(text)) this.facts.add(name);
     const isNative = this.resolver.manifestAbove(dirname(file))?.type === "module";
-    return withDecoratorMetadataCached(text, file, isNative, this.resolver.configOf(file)?.config.compilerOptions) ?? withMapComment(text, file);
+    return (
+      withDecoratorMetadataCached(text, file, isNative, this.resolver.configOf(file)?.config.compilerOptions) ??
+      withMapComment(text, file)
+    );
   }
 }

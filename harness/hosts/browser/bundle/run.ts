@@ -26,6 +26,8 @@ interface Helpers {
   readonly FileUrl: unknown;
   builtin(name: string): unknown;
   module(path: string, make: () => Wrapper): Wrapper;
+  /** Marks the exports of an ES module as such. */
+  namespace(exports: object): object;
   nextTask(): Promise<void>;
   /** An import() that the bundler could not follow. */
   importUrl(url: unknown): Promise<never>;
@@ -51,6 +53,7 @@ function helpersFor({ proc, variables, builtin, origin, queueTask }: ScriptHost)
     }),
     builtin,
     module: (path, make) => ({ run: (...args) => evaluateModule(proc, path, () => Object.values(make())[0]!(...args)) }),
+    namespace: (exports) => Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" }),
     nextTask: () => new Promise((done) => queueTask(done)),
     importUrl: async (url) =>
       refuse(

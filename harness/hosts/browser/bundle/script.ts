@@ -54,6 +54,7 @@ export function toScript(code: string, map: string, paths: Paths, folder: string
     CallExpression(node, _, path) {
       removeNeedlessNaming(node, path as AnyNode[], declared, text);
       delayImport(node, wrappers, text);
+      tagNamespace(node, text);
       replaceSearchForGlobal(node, text);
     },
     ThisExpression(node, _, path) {
@@ -136,6 +137,12 @@ function delayImport(call: CallExpression, wrappers: ReadonlySet<string>, text: 
   const isModule = body.type === "SequenceExpression" && body.expressions[1]?.type === "Identifier";
   const inner = isModule ? body.expressions[0] : calleeOf(body) === "__toESM" ? (body as CallExpression).arguments[0] : undefined;
   if (isMethodCall(first, "resolve") && wrappers.has(calleeOf(inner))) text.replace(first, `${helpers}.nextTask()`);
+}
+
+/** Vue and its router recognize the result of an import() by its `Symbol.toStringTag`, which esbuild leaves out. */
+function tagNamespace({ callee, arguments: [target] }: CallExpression, text: MappedText): void {
+  if (callee.type === "Identifier" && callee.name === "__export" && target?.type === "Identifier")
+    text.replace(target, `${helpers}.namespace(${target.name})`);
 }
 
 /** Lets the simulation know that `new URL(name, import.meta.url)` means a file of the project. */

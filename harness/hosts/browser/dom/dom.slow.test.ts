@@ -111,3 +111,8 @@ it.each<[string, PageRun, string]>([
 ])("explains %s", async (_, options, message) => {
   await expect(runPage(options)).rejects.toThrow(message);
 });
+
+it("marks the result of an import() as a module, which Vue tests for", async () => {
+  const page = 'console.log((await import("./late.js"))[Symbol.toStringTag]);';
+  expect((await runPage(withHtml(page, "", { files: { "late.js": "export default 1;" } }))).lines("tab")).toEqual(["Module"]);
+});
