@@ -9,6 +9,7 @@ import { definedFields, unlessEmpty } from "../../text/fields.ts";
 import type { KindNotes, Outcome } from "../campaign.ts";
 import { assertionNotes } from "./assertion-notes.ts";
 import { clientNotes, guaranteeOf } from "./client-notes.ts";
+import { untestedRestarts } from "./database-restarts.ts";
 import { durationNotes, searchStatistics } from "./search-notes.ts";
 import { serviceGaps, unreachedNotes } from "./service-notes.ts";
 import { untestedNotes } from "./untested.ts";
@@ -30,7 +31,10 @@ export function serverNotes(prepared: Prepared, outcome: Outcome, isPass: boolea
       hasPassedRuns ? assertionNotes(scenario, metrics) : [],
       areApart ? [] : statistics,
     ].flat(),
-    untested: isPass ? untestedNotes(scenario, protocol.maintenance ?? [], outcome) : [],
+    untested: [
+      isPass ? untestedNotes(scenario, protocol.maintenance ?? [], outcome) : [],
+      hasPassedRuns ? untestedRestarts(prepared, outcome) : [],
+    ].flat(),
     guarantee: isOfService ? undefined : guaranteeOf(protocol.builtInClient, metrics)?.brief,
     statistics: areApart ? unlessEmpty(statistics) : undefined,
   });

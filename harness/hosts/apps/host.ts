@@ -74,6 +74,9 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     volatileRoles: app.hosted.volatileRoles,
     stubs: stubsOf(app.hosted),
     serviceRoles: Object.keys(roles.services),
+    databases: app.hosted.roles.flatMap((role) =>
+      "service" in role && role.restart ? { role: role.name, ...role.restart } : [],
+    ),
     secrets: app.maskedSecrets,
     learnedSecrets,
     publicNames: app.publicNames,

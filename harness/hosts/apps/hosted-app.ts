@@ -2,6 +2,7 @@
 
 import type { PlatformSettings, WrittenConnect } from "../../scenario/servers/platform.ts";
 import type { EffectRoutes } from "../../sim/servers/stubs.ts";
+import type { OrderlyRestart } from "../../worlds/servers/world.ts";
 import type { PlainTarget } from "../clients/attach.ts";
 import type { HostName } from "../common/hosts.ts";
 import type { ListedImage } from "../images/archive.ts";
@@ -109,6 +110,8 @@ export interface HostedService {
   readonly built: unknown;
   /** Whether it has a replica that can take over. */
   readonly hasReplica: boolean;
+  /** Only for a database. */
+  readonly restart?: OrderlyRestart | undefined;
   readonly effects?: EffectRoutes | undefined;
   readonly migrations?: BuiltMigrations | undefined;
 }

@@ -1,6 +1,7 @@
 /** The `Service` interface: a server that seedquake provides as a role of an app, such as a database. */
 
 import type { EffectRoutes, StubFaults } from "../../sim/servers/stubs.ts";
+import type { OrderlyRestart } from "../../worlds/servers/world.ts";
 import type { AppRole } from "../common/define.ts";
 import type { Image } from "../machine/disk/image.ts";
 import type { AppProcess } from "../nodejs/app-process.ts";
@@ -23,6 +24,8 @@ export interface Service<Options extends object = object, Built = unknown> {
     readonly notes?: readonly string[];
     /** Whether it has a replica that can take over. */
     readonly hasReplica?: boolean;
+    /** Only for a database. */
+    readonly restart?: OrderlyRestart;
     /** The effects that it records as facts. */
     readonly effects?: EffectRoutes;
   }>;

@@ -266,12 +266,14 @@ export function crashText(
 ): string {
   const next = site === undefined ? "" : `, before ${shortSite(site)}`;
   const isInFlush = cut?.handler === flushHandler;
+  // The effects of an app are those of its jobs, such as a charge.
+  const unit = how === undefined ? "effect" : "action";
   const inHandler =
     cut === undefined
       ? ""
       : isInFlush
         ? ` just ${cut.after === 1 ? "before" : "after"} its flush${site === undefined ? "" : ` at ${shortSite(site)}`} is complete`
-        : ` in its handler of ${visible(cut.handler.trim())}, after ${cut.after} of ${count(cut.of, "effect")}${next}`;
+        : ` in its handler of ${visible(cut.handler.trim())}, after ${cut.after} of ${count(cut.of, unit)}${next}`;
   // A Linux server has no handlers.
   const inServer = site === undefined ? "" : ` at ${shortSite(site)}`;
   const place = losses === undefined ? inHandler : inServer;

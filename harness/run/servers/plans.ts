@@ -28,7 +28,7 @@ import { makeCommandCatalog, makeSingleDryRun, measureStartUp, type SingleDryRun
 import { keptOnDisk } from "./on-disk.ts";
 import { withSharedBoot } from "./shared-boots.ts";
 import { TakeoverTiming, timesTakeoverInSeed, timingSeed } from "./takeover.ts";
-import { type MeasuredWork, measureWork, workersOf } from "./work.ts";
+import { type MeasuredWork, measureWork, restartableOf, workersOf } from "./work.ts";
 
 interface ServerDryRuns extends DryRuns {
   startUp?: StartUp;
@@ -135,6 +135,7 @@ export class ServerPlans extends Plans {
       scenario,
       work: this.dryRuns.work.work,
       durable: workersOf(this.prepared).filter((id) => !volatile.includes(id) && !world.unharmed?.includes(id)),
+      databases: restartableOf(this.prepared),
       traits: this.generators.context.traits,
       withinUs: workload.withinUs(scenario.workload.settings),
       mayMoveFaults: !replacesFaults(this.strategy) && !enumerates(scenario),

@@ -8,6 +8,7 @@ import { maxEventsOfJob, roughly } from "../../workloads/servers/back-ends/jobs/
 import { forReason } from "../../worlds/reasons.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { postponed } from "../../worlds/servers/postponed.ts";
+import type { SimulatedDatabase } from "../../worlds/servers/world.ts";
 import { judgeRun } from "../judge.ts";
 import type { Prepared } from "../prepared.ts";
 import { rerunsOf } from "../reruns.ts";
@@ -25,6 +26,18 @@ export interface MeasuredWork {
 /** The servers that run the user's code. */
 export function workersOf({ scenario, world: { serviceRoles = [] } }: Prepared): string[] {
   return scenario.servers.flatMap(({ id, role }) => (serviceRoles.includes(role) ? [] : id));
+}
+
+/** Why `tolerated` must not restart a simulated database, as a clause for a note. */
+export function whyNotRestarted({ system }: Prepared, { loss }: SimulatedDatabase): string | undefined {
+  return system.doesNotTolerate?.includes("terminate") ? "`doesNotTolerate` has terminate" : loss;
+}
+
+/** The simulated databases that `tolerated` may restart, because they lose nothing. To the app, that is a long `disconnect`. */
+export function restartableOf(prepared: Prepared): string[] {
+  const { databases = [], unharmed = [] } = prepared.world;
+  const roles = databases.flatMap((one) => (whyNotRestarted(prepared, one) === undefined ? one.role : []));
+  return prepared.scenario.servers.flatMap(({ id, role }) => (roles.includes(role) && !unharmed.includes(id) ? id : []));
 }
 
 /** `generated`: any plan of the scenario. `leadUs`: when plans begin. */

@@ -105,6 +105,8 @@ export interface Statement {
   /** The tables or keys that the statement touched, as far as they are known. */
   readonly reads?: readonly string[];
   readonly writes?: readonly string[];
+  /** The first commands with which a Redis script or transaction has written, each cut like `text`. */
+  readonly innerWrites?: readonly string[];
   /** What the whole statement says, which the truncated `text` may no longer show. */
   readonly clauses?: SqlClauses;
 }

@@ -362,8 +362,8 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   statement(statement: Statement): void {
     this.check("fact");
-    // The digests in released counterexamples do not cover these fields, which only restate `text`, `result` and `waitsFor` as data.
-    const { rowCount, blocked, rolledBack, operation, job, queues, clauses, ...hashed } = statement;
+    // The digests in released counterexamples do not cover these fields, which follow from the statement and its result.
+    const { rowCount, blocked, rolledBack, operation, job, queues, clauses, innerWrites, ...hashed } = statement;
     this.handler.effects.add(effectKind.statement, statement, undefined, 0, this.plain(hashed, "a statement", "data"));
   }
 

@@ -50,6 +50,8 @@ export interface ServerWorld {
   readonly stubs?: Readonly<Record<string, EffectRoutes>>;
   /** The roles whose servers seedquake provides, such as databases. */
   readonly serviceRoles?: readonly string[];
+  /** Those of them that are simulated databases. */
+  readonly databases?: readonly SimulatedDatabase[];
   /** Its nodes are Linux servers, such as etcd. This decides which faults and checks a scenario may name. */
   readonly hasCompleteServers?: true;
   /** The SHA-256 hash of the compiled program that its nodes run. A counterexample records it. */
@@ -172,4 +174,14 @@ export type ResultCache = <Value>(
 export interface Turns {
   /** Called many times a second while another computes the result. False ends the wait. */
   readonly keepsWaiting: () => boolean;
+}
+
+/** What the fault `terminate` does to a simulated database. */
+export interface OrderlyRestart {
+  /** Why it may lose data, as a clause for a note. Absent if it loses none. */
+  readonly loss?: string;
+}
+
+export interface SimulatedDatabase extends OrderlyRestart {
+  readonly role: string;
 }

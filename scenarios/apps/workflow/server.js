@@ -26,7 +26,8 @@ async function work({ name, data: { order } }) {
   await queue.add("ship", { order }, { ...retries, jobId: `ship-${order}`, delay: 2_000 });
 }
 
-new Worker("orders", work, { connection, concurrency: 5 }).on("error", () => {});
+// By default, BullMQ gives a job up when its worker has died twice.
+new Worker("orders", work, { connection, concurrency: 5, maxStalledCount: 50 }).on("error", () => {});
 
 createServer(async (request, response) => {
   const order = Number(request.url.split("/").pop());

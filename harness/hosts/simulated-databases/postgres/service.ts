@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { OrderlyRestart } from "../../../worlds/servers/world.ts";
 import type { AppRole, PostgresOptions } from "../../common/define.ts";
 import { message, query } from "../../common/postgres-wire.ts";
 import type { Image } from "../../machine/disk/image.ts";
@@ -37,6 +38,12 @@ interface Built {
 /** Libraries that come without an extension of their own: text search in a language needs this one. */
 const otherLibraries = ["plpgsql", "dict_snowball"];
 const portOf = (settings: Built["settings"]): number => Number(settings["port"] ?? 5432);
+
+/** Unlike a real server, this one empties unlogged tables in an orderly restart too. `sources`: all that could create such a table. */
+function restartOf(sources: readonly (string | Buffer)[]): OrderlyRestart {
+  const mayBeUnlogged = sources.some((text) => ["unlogged", "UNLOGGED", "Unlogged"].some((word) => text.includes(word)));
+  return mayBeUnlogged ? { loss: "the app may have unlogged tables, which the simulated server would empty" } : {};
+}
 
 export const postgresService: Service<PostgresOptions, Built> = {
   async build(options, site) {
@@ -103,6 +110,7 @@ export const postgresService: Service<PostgresOptions, Built> = {
       migrations: kept?.migrations,
       notes,
       hasReplica: replication !== "none",
+      restart: restartOf([JSON.stringify(statements), ...site.programs, bundled?.program.text ?? "", bundled?.disk.text ?? ""]),
     };
   },
 

@@ -14,7 +14,8 @@ export interface Statement {
   readonly keys: readonly string[];
   /** Undefined while it waits. */
   readonly reply: Reply | undefined;
-  readonly hasWritten: boolean;
+  /** What it has written, as in a `LogEntry` after the time. */
+  readonly writes: readonly string[];
 }
 
 /**
@@ -275,15 +276,15 @@ export class RedisServer implements Shared {
     };
     const cancel = result.timeoutMs > 0 ? this.around.after(result.timeoutMs, timeOut) : undefined;
     this.blocked.set(session, { wait: result, request, cancel });
-    this.around.stated({ session, request, keys: result.keys, reply: undefined, hasWritten: false });
+    this.around.stated({ session, request, keys: result.keys, reply: undefined, writes: [] });
   }
 
   private finish(session: RedisSession, request: readonly string[], reply: Reply, isQuiet = false): void {
-    const hasWritten = this.writes.length > 0;
+    const writes = [...this.writes];
     this.commit();
     session.offset = this.offset;
     session.output += encode(reply, session.protocol);
-    if (!isQuiet) this.around.stated({ session, request, keys: [...this.keys], reply, hasWritten });
+    if (!isQuiet) this.around.stated({ session, request, keys: [...this.keys], reply, writes });
   }
 
   private run(session: RedisSession, request: readonly string[]): Reply | Wait {

@@ -19,7 +19,8 @@ export const redisService: Service<RedisOptions, RedisOptions> = {
     if (appendfsync !== undefined && !Object.keys(syncAfterMs).includes(appendfsync))
       refuse("appendfsync", '"always", "everysec" or "no"');
     if (replicas !== 0 && replicas !== 1) refuse("replicas", "0 or 1");
-    return { built: options, hasReplica: replicas === 1 };
+    const restart = appendfsync === undefined ? { loss: "it keeps no data without `appendfsync`" } : {};
+    return { built: options, hasReplica: replicas === 1, restart };
   },
 
   load({ appendfsync, replicas }) {

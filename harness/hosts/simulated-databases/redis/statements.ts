@@ -34,8 +34,20 @@ function countValues(reply: Reply): number {
   return "items" in reply ? reply.items.length : 1;
 }
 
-export function describe({ request, keys, reply, hasWritten }: Statement): Omit<Stated, "from" | "connection"> {
-  const [verb, ...args] = request.slice(0, maxWords).map((word, i) => (i === 0 ? wordText(word).toUpperCase() : wordText(word)));
+function wordsOf(request: readonly string[]): string[] {
+  return request.slice(0, maxWords).map((word, i) => (i === 0 ? wordText(word).toUpperCase() : wordText(word)));
+}
+
+function writeTexts(writes: Statement["writes"]): string[] {
+  const texts: string[] = [];
+  for (let at = 0; at < writes.length && texts.length < maxWords; at += 2 + Number(writes[at + 1]))
+    texts.push(cut(wordsOf(writes.slice(at + 2, at + 2 + Number(writes[at + 1]))).join(" "), longestText));
+  return texts;
+}
+
+export function describe({ request, keys, reply, writes }: Statement): Omit<Stated, "from" | "connection"> {
+  const [verb, ...args] = wordsOf(request);
+  const hasWritten = writes.length > 0;
   // A script's digest or its first comment would fill the line.
   if (verb!.startsWith("EVAL") && (request[1]?.length ?? 0) >= 40)
     args[0] = (verb!.startsWith("EVALSHA") ? args[0]! : sha1(request[1]!)).slice(0, 7);
@@ -50,5 +62,6 @@ export function describe({ request, keys, reply, hasWritten }: Statement): Omit<
     text: cut([verb, ...args].join(" "), longestText),
     ...(error === undefined ? outcome : { error: cut(error, longestText) }),
     ...(keys.length === 0 ? {} : { [hasWritten ? "writes" : "reads"]: keys.slice(0, maxWords).map(wordText) }),
+    ...(hasWritten && (verb!.startsWith("EVAL") || verb === "EXEC") && { innerWrites: writeTexts(writes) }),
   };
 }

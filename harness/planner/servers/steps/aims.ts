@@ -8,14 +8,22 @@ import type { Chance } from "../../common/chance.ts";
 import type { Step, Work } from "./steps.ts";
 
 /** A fault without its id. It has ended by `endUs` if its step comes as in the run without faults. */
-export type AimedFault = Omit<PlannedFault, "id"> & { readonly endUs: number };
+export type AimedFault = Omit<PlannedFault, "id"> & {
+  readonly endUs: number;
+  /** It only leads up to another fault, so the table does not count it. */
+  readonly isPreparation?: true;
+};
 
 /** One cell of the table of steps against faults. */
 export interface Aim {
   readonly step: string;
   readonly column: string;
-  /** The word of its faults. */
+  /** The word of the fault of `tolerated` that allows it. */
   readonly fault: string;
+  /** Its faults are named after this, and not after that item of `tolerated`. */
+  readonly name?: string | undefined;
+  /** Its run submits only one job and has no other aim, so that each further occurrence of a step is a retry. */
+  readonly hasOneJob?: true | undefined;
   /** Whether a repeat may come long after the last effect, when a lease expires. */
   readonly repeatsLate?: boolean | undefined;
   generate(chance: Chance, plan: Plan): AimedFault[];
@@ -26,13 +34,15 @@ export interface AimContext {
   readonly work: Work;
   /** The servers that may be killed. */
   readonly durable: readonly NodeId[];
+  /** The databases that may be restarted. */
+  readonly databases: readonly NodeId[];
 }
 
 interface Column {
   readonly name: string;
   readonly repeatsLate?: true;
   /** Undefined if it does not apply to the step. */
-  aimAt(step: Step, context: AimContext): Pick<Aim, "fault" | "generate"> | undefined;
+  aimAt(step: Step, context: AimContext): Pick<Aim, "fault" | "name" | "hasOneJob" | "generate"> | undefined;
 }
 
 /** Where a fault strikes, and whom. */
@@ -48,24 +58,34 @@ const minSleepUs = second;
 const restartUs = 20_000;
 const downTimeUs = (chance: Chance): number => 1_000 * chance.pick([20, 100, 500, 2_000]);
 
+/** A client may reconnect well after a short outage, and give up in a long one. */
+const outagesUs = [second / 2, 10 * second, 30 * second];
+export const restartColumn = "database restart";
+
 const timesOf = ({ workers }: Step): number => workers.reduce((sum, [, times]) => sum + times, 0);
 /** Another run may have fewer occurrences, as when a submit fails or another server takes a job. */
 const nthOf = (times: number, chance: Chance): number => chance.between(1, Math.ceil(times * 0.6));
 
+/** What a worker does in the step, as a moment names it. */
+function nameOf(step: Step): Pick<PlannedMoment, "what" | "name"> {
+  return step.kind === "fact" ? { what: "fact", name: step.name } : { what: "send", name: step.request! };
+}
+
 /** Just before or after one worker sends the step's request, or records its fact. */
 function atWorker(place: "before" | "after", step: Step, chance: Chance): Place {
   const [by, times] = chance.pick(step.workers);
-  const named =
-    step.kind === "fact" ? ({ what: "fact", name: step.name } as const) : ({ what: "send", name: step.request! } as const);
   // The same request may be part of the start.
-  return { moment: { place, ...named, by, nth: nthOf(times, chance), fromUs: 0 }, target: { nodes: [by] } };
+  return { moment: { place, ...nameOf(step), by, nth: nthOf(times, chance), fromUs: 0 }, target: { nodes: [by] } };
 }
 
-/** When the step has happened, and its worker does not know that yet. The name of an effect selects its caller. */
+/** The name of an effect selects its caller. */
+function afterEffect({ name, peer }: Step, nth: number): Place {
+  return { moment: { place: "after", what: "fact", name, by: peer!, nth }, target: { select: name } };
+}
+
+/** When the step has happened, and its worker does not know that yet. */
 function afterStep(step: Step, chance: Chance): Place {
-  if (step.kind !== "effect") return atWorker("after", step, chance);
-  const moment = { place: "after", what: "fact", name: step.name, by: step.peer!, nth: nthOf(timesOf(step), chance) } as const;
-  return { moment, target: { select: step.name } };
+  return step.kind === "effect" ? afterEffect(step, nthOf(timesOf(step), chance)) : atWorker("after", step, chance);
 }
 
 const hasMomentBefore = ({ kind, request }: Step): boolean => kind === "fact" || request !== undefined;
@@ -130,6 +150,37 @@ function longPause(step: Step, { scenario }: AimContext): ReturnType<Column["aim
   return { fault: "pause", generate };
 }
 
+/** Any worker may take the retry. It comes when a lease has expired, which `settle` must outlast. */
+function killTwice(step: Step, context: AimContext): ReturnType<Column["aimAt"]> {
+  if (!mayKill(step, context) || !hasMomentBefore(step)) return undefined;
+  const { scenario, durable } = context;
+  const roles = scenario.servers.flatMap(({ id, role }) => (step.workers.some(([node]) => node === id) ? role : []));
+  const nodes = scenario.servers.flatMap(({ id, role }) => (roles.includes(role) && durable.includes(id) ? id : []));
+  const atAttempt = (nth: number): Place => ({ moment: { place: "after", ...nameOf(step), nth, fromUs: 0 }, target: { nodes } });
+  const generate = (chance: Chance): AimedFault[] => {
+    const kill = (place: Place): AimedFault => faultAt("kill", step, place, { disk: "keep" }, downTimeUs(chance))[0]!;
+    const first = kill(step.kind === "effect" ? afterEffect(step, 1) : atAttempt(1));
+    // A retry with the same idempotency key is no new effect, so the second kill waits for the request.
+    const retry = kill(atAttempt(2));
+    return [
+      { ...first, isPreparation: true },
+      { ...retry, endUs: first.endUs + scenario.settleUs },
+    ];
+  };
+  return { fault: "kill", hasOneJob: true, generate };
+}
+
+/** The database stops in an orderly way, before the worker can record the step. */
+function restartDatabase(step: Step, { scenario, databases }: AimContext): ReturnType<Column["aimAt"]> {
+  if (databases.length === 0 || (step.kind === "request" && !hasMomentBefore(step))) return undefined;
+  const generate = (chance: Chance): AimedFault[] => {
+    const place = { ...afterStep(step, chance), target: { nodes: [chance.pick(databases)] } };
+    const forUs = Math.min(chance.pick(outagesUs), scenario.settleUs, scenario.longestOutageUs ?? scenario.settleUs);
+    return faultAt("terminate", step, place, { graceUs: 10 * second }, forUs);
+  };
+  return { fault: "disconnect", name: "tolerated-database-restart", generate };
+}
+
 /** In the order in which the seeds take them. */
 const columns: readonly Column[] = [
   {
@@ -149,6 +200,8 @@ const columns: readonly Column[] = [
   { name: "refusal", aimAt: (step) => badResponseAt(step, [429, 503], 2 * second) },
   // It must outlast the worker's timeout, so that a retry arrives while the first request is still running.
   { name: "late response", aimAt: (step) => badResponseAt(step, ["late"], 40 * second, 12 * second) },
+  { name: restartColumn, aimAt: restartDatabase },
+  { name: "kill twice", aimAt: killTwice },
 ];
 
 /** A submit often writes twice, as to a table and a queue. This kills the servers that take submits after the first write, and at random times around later submits. */

@@ -51,6 +51,11 @@ function withNewIds(faults: readonly PlannedFault[], taken: readonly PlannedFaul
   });
 }
 
+function withFirstJob(plan: Plan): Plan {
+  const first = plan.operations.find(({ op }) => op.f === "submit");
+  return { ...plan, operations: plan.operations.filter((one) => one === first || one.op.f !== "submit") };
+}
+
 export class WorkFollower {
   private readonly context: WorkContext;
   private readonly aims: readonly Aim[];
@@ -79,11 +84,12 @@ export class WorkFollower {
     const { work, withinUs, mayMoveFaults } = this.context;
     const chance = new Chance("steps", seed);
     const aims = this.aimsOfSeed(seed, chance);
-    const keepsTolerated = aims.length === 0 || (turnOf(seed)! >= this.aims.length && chance.odds(40));
+    const hasOneJob = aims[0]?.hasOneJob === true;
+    const keepsTolerated = aims.length === 0 || (!hasOneJob && turnOf(seed)! >= this.aims.length && chance.odds(40));
     // These plans have phases, whose order a move would change.
     const isMovable = mayMoveFaults && (given.longOutage ?? given.hasQuietPhase) === undefined;
     const moved = isMovable ? this.inWindows(given, keepsTolerated, chance) : given;
-    const plan = this.withAims(moved, aims, chance);
+    const plan = this.withAims(hasOneJob ? withFirstJob(moved) : moved, aims, chance);
     const hasLateRepeats = aims.some(({ repeatsLate }) => repeatsLate) || seed % oneLongWatchIn === 3;
     const healAtUs = Math.max(plan.healAtUs, work.endUs > withinUs ? work.endUs + marginUs : 0);
     return { ...plan, healAtUs, watch: hasLateRepeats ? "long" : "short" };
@@ -93,7 +99,8 @@ export class WorkFollower {
     if (!this.isAimed(seed)) return [];
     const [turn, { length }] = [turnOf(seed)!, this.aims];
     const own = this.aims[turn % length]!;
-    return turn >= length && chance.odds(50) ? [...new Set([own, chance.pick(this.aims)])] : [own];
+    if (turn < length || own.hasOneJob === true || !chance.odds(50)) return [own];
+    return [...new Set([own, chance.pick(this.aims.filter(({ hasOneJob }) => hasOneJob !== true))])];
   }
 
   /** When each window begins, in µs. */
@@ -124,13 +131,17 @@ export class WorkFollower {
   private withAims(plan: Plan, aims: readonly Aim[], chance: Chance): Plan {
     if (this.rows === undefined) return plan;
     const items = this.context.scenario.faults.filter(({ isOptional }) => isOptional === true);
-    const generated = aims.flatMap((aim) => aim.generate(chance, plan).map(({ endUs, ...fault }) => ({ aim, endUs, fault })));
+    const generated = aims.flatMap((aim) =>
+      aim.generate(chance, plan).map(({ endUs, isPreparation, ...fault }) => ({ aim, endUs, isPreparation, fault })),
+    );
     const itemIdOf = (word: string): string => items.find(({ fault }) => fault === word)!.id;
     const faults = withNewIds(
-      generated.map(({ fault }) => ({ id: itemIdOf(fault.fault), ...fault })),
+      generated.map(({ aim, fault }) => ({ id: aim.name ?? itemIdOf(aim.fault), ...fault })),
       plan.faults,
     );
-    const aimed = generated.map(({ aim: { step, column } }, i) => ({ id: faults[i]!.id, step, column }));
+    const aimed = generated.flatMap(({ aim: { step, column }, isPreparation }, i) =>
+      isPreparation ? [] : { id: faults[i]!.id, step, column },
+    );
     const healAtUs = Math.max(plan.healAtUs, ...generated.map(({ endUs }) => endUs + marginUs));
     return { ...withFaults(plan, [...plan.faults, ...faults]), healAtUs, steps: { rows: this.rows, aimed } };
   }

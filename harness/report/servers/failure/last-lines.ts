@@ -8,6 +8,7 @@ import { repeatsMessage } from "../../cause/repeated-logs.ts";
 import { visible } from "../../words/text.ts";
 import { withNodeNames } from "../words/addresses.ts";
 import { containerOf, isOfPlatform, platformEventOf, withContainer } from "../words/containers.ts";
+import { lastWritesOf } from "./last-writes.ts";
 import { stackTracesOf } from "./stack-traces.ts";
 import { connectionStates, isStuck } from "./stuck.ts";
 import { linesOfWrongReplica, unusualLines } from "./unusual-lines.ts";
@@ -41,11 +42,12 @@ export function lastLinesOf(run: TracedRun): string[] {
   );
   const excluded = new Set([...clients, ...databases, ""]);
   const printing = run.trace.flatMap((record) => (isOfProgram(record) && !excluded.has(record.node) ? [record.node] : []));
-  // A process that has lost a peer for good is the likeliest cause.
-  const isCutOff = (node: string): boolean => states.get(node)!.isCutOff;
-  const nodes = [...new Set([...failed, ...[...states.keys()].filter(isCutOff), ...states.keys(), ...printing])];
+  // A process that has lost a peer for good, or whose statement keeps failing, is the likeliest cause.
+  const isSuspect = (node: string): boolean => states.get(node)!.isSuspect;
+  const nodes = [...new Set([...failed, ...[...states.keys()].filter(isSuspect), ...states.keys(), ...printing])];
   const omitted = nodes.slice(maxStuckNodes);
   return [
+    ...lastWritesOf(run),
     ...nodes
       .slice(0, maxStuckNodes)
       .flatMap((node) => [

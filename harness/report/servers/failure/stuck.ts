@@ -3,11 +3,14 @@
 import type { TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import { type RecordOf, shortSite } from "../../words/events.ts";
 import { count, cut, ms, visible } from "../../words/text.ts";
 import { connectionOf } from "../cause/apps/owners.ts";
+import { type FailingStatement, failingStatements } from "./failing-statements.ts";
 
 const longestStatement = 100;
+const longestError = 200;
 /** For each process and peer. */
 const maxStatements = 3;
 
@@ -32,28 +35,33 @@ export function isStuck({ story, violation }: TracedRun): boolean {
 
 interface ConnectionState {
   readonly lines: readonly string[];
-  /** Whether it has no open connection to one of the peers that it has tried. */
-  readonly isCutOff: boolean;
+  /** Whether it has no open connection to one of the peers that it has tried, or a statement that keeps failing. */
+  readonly isSuspect: boolean;
 }
 
 const isOpen = ({ isAccepted, end }: Link): boolean => isAccepted && end === undefined;
 
-/** Sentences about the connections and transactions of each node's last process, by node. Clients are left out. */
+/** Sentences about the failing statements, connections and transactions of each node's last process, by node. Clients are left out. */
 export function connectionStates({ trace, history, violation }: TracedRun): ReadonlyMap<string, ConnectionState> {
   const clients = new Set(history.map(({ client }) => client));
   const links = new Map<number, Link>();
   for (const record of trace) if (record.atUs <= violation!.atUs && !clients.has(record.node)) follow(links, record);
   const states = new Map<string, ConnectionState>();
+  const failing = failingStatements({ trace, violation }).filter(({ last }) => !clients.has(last.from));
+  for (const [node, own] of groupBy(failing, ({ last }) => last.from))
+    states.set(node, { lines: own.slice(0, maxStatements).map(describeFailing), isSuspect: true });
   const targetOf = ({ attempt }: Link): string => `${attempt.node} ${attempt.to}`;
   for (const target of new Set([...links.values()].map(targetOf))) {
     const own = [...links.values()].filter((link) => targetOf(link) === target);
     const { node, to } = own[0]!.attempt;
+    // A pool closes a connection after an error, so the lack of one says nothing.
+    if (!own.some(isOpen) && failing.some(({ last }) => last.from === node && last.node === to)) continue;
     const accepted = [...links.values()].filter((link) => targetOf(link) === `${to} ${node}` && isOpen(link) && !link.isOrphaned);
     const incoming = to === node ? 0 : accepted.length;
-    const { lines = [], isCutOff = false } = states.get(node) ?? {};
+    const { lines = [], isSuspect = false } = states.get(node) ?? {};
     states.set(node, {
       lines: [...lines, ...describe(own, incoming)],
-      isCutOff: isCutOff || (!own.some(isOpen) && incoming === 0),
+      isSuspect: isSuspect || (!own.some(isOpen) && incoming === 0),
     });
   }
   return states;
@@ -90,6 +98,12 @@ function follow(links: Map<number, Link>, record: TraceRecord): void {
 
 const siteOf = ({ site }: TraceRecord): string => (site === undefined ? "" : ` (${shortSite(site)})`);
 const quote = (record: RecordOf<"statement">): string => `${visible(cut(record.text, longestStatement))}${siteOf(record)}`;
+
+function describeFailing({ last, sinceUs, times }: FailingStatement): string {
+  const subject = `a ${last.language === "sql" ? "statement" : "command"} on ${last.node}`;
+  const period = `${times} times from ${ms(sinceUs)} to ${ms(last.atUs)} ms`;
+  return `${subject} keeps failing after the faults, ${period}: ${quote(last)} -> ${visible(cut(last.error!, longestError))}`;
+}
 
 /** `links`: from one node to one peer, oldest first. `incoming`: how many open connections the node has accepted from that peer. */
 function describe(links: readonly Link[], incoming: number): string[] {

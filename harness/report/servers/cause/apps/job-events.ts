@@ -28,19 +28,21 @@ function requestBodyOf(trace: readonly TraceRecord[], { record }: Act): string {
   return send?.kind === "send" ? String(Object(send.message).says ?? "") : "";
 }
 
-/**
- * The job's number must stand alone, and not be part of another number, a word, a random id or a placeholder such as $3. The keys that a
- * statement writes do not count, because a queue's script that takes one job also moves others.
- */
+/** The job's number must stand alone, and not be part of another number, a word, a random id or a placeholder such as $3. */
+export function hasJobNumber(text: string, job: string): boolean {
+  const plain = text.replace(/"id":"[^"]*"|\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, "");
+  const escaped = job.replace(/[^\w]/g, "\\$&");
+  return new RegExp(`(?<![A-Za-z\\d$.])${escaped}(?![A-Za-z\\d]|\\.\\d)`).test(plain);
+}
+
+/** The keys that a statement writes do not count, because a queue's script that takes one job also moves others. */
 function namesJob(trace: readonly TraceRecord[], act: Act, job: string): boolean {
   const { record } = act;
   const texts =
     record.kind === "statement"
       ? [record.text, record.result ?? ""]
       : [record.request ?? record.name, JSON.stringify(record.data ?? {}), act.kind === "call" ? requestBodyOf(trace, act) : ""];
-  const plain = texts.join(" ").replace(/"id":"[^"]*"|\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, "");
-  const escaped = job.replace(/[^\w]/g, "\\$&");
-  return new RegExp(`(?<![A-Za-z\\d$.])${escaped}(?![A-Za-z\\d]|\\.\\d)`).test(plain);
+  return hasJobNumber(texts.join(" "), job);
 }
 
 export function chooseJobEvents(

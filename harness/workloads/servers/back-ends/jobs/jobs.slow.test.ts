@@ -25,7 +25,7 @@ writeFiles(folder, {
     });`,
   "server.js": `import fs from "node:fs";
     import http from "node:http";
-    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF } = process.env;
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS } = process.env;
     const wait = (ms) => new Promise((done) => setTimeout(done, ms));
     const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
     const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
@@ -42,6 +42,11 @@ writeFiles(folder, {
     const isDeaf = DEAF && marks("order").length > 0;
     async function drive(order, dueAt) {
       if (isDeaf) return;
+      if (ATTEMPTS && !fs.existsSync("/data/charges-" + order)) {
+        const attempts = marks("attempt").filter(([, own]) => own === String(order)).length;
+        if (attempts >= Number(ATTEMPTS)) return;
+        mark("attempt-" + order + "-" + attempts);
+      }
       await step("charges", order);
       if (MAIL) await step("mails", order, "PUT", "/" + Math.floor(Math.random() * 1e9));
       if (String(order) === DROP) return;
@@ -97,16 +102,21 @@ it("shrinks to the failing order, which keeps its number, in few runs", async ()
 });
 
 it("passes the correct server, and strikes each step with each fault that applies", async () => {
-  const { status } = await run(effects, tolerated, "runs: 30", 'env: { MAIL: "yes" }');
+  const { status } = await run(effects, tolerated, "runs: 36", 'env: { MAIL: "yes" }');
   const [{ metrics }] = JSON.parse(readFileSync(join(folder, "out/summary.json"), "utf8")).campaigns;
   const rows: { step: string; runs: object }[] = metrics.stepFaults;
   const struck = rows.map(({ step, runs }) => [step, Object.values(runs).filter((count) => count > 0).length]);
-  expect([status, Object.fromEntries(struck)]).toEqual([0, { submit: 1, charged: 7, "PUT /mails/* to provider": 4, shipped: 8 }]);
+  expect([status, Object.fromEntries(struck)]).toEqual([0, { submit: 1, charged: 8, "PUT /mails/* to provider": 5, shipped: 9 }]);
 });
 
 it("finds a worker that takes a new key while its first request is still running", async () => {
   const { text } = await run(effects, "faults: [tolerated]", "runs: 15", 'env: { SLEEP: "10", NEW_KEY: "yes" }');
   expect(text).toMatch(/was charged twice.* with: late.* -> 409 .* charged \{/);
+});
+
+it("kills a worker again at its retry, although the idempotency key makes that no new effect", async () => {
+  const { text } = await run(effects, tolerated, "runs: 30", 'env: { SLEEP: "10", LEASE: "30000", ATTEMPTS: "2" }');
+  expect(text).toMatch(/charged, but never shipped.* is killed.* 30\d{3}\.\d+ ms api is killed.* 1 operation, 2 faults/);
 });
 
 it("is inconclusive while a step has met no fault, unless that is allowed", async () => {
