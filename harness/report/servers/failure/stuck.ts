@@ -42,12 +42,13 @@ interface ConnectionState {
 const isOpen = ({ isAccepted, end }: Link): boolean => isAccepted && end === undefined;
 
 /** Sentences about the failing statements, connections and transactions of each node's last process, by node. Clients are left out. */
-export function connectionStates({ trace, history, violation }: TracedRun): ReadonlyMap<string, ConnectionState> {
+export function connectionStates(run: TracedRun): ReadonlyMap<string, ConnectionState> {
+  const { trace, history, violation } = run;
   const clients = new Set(history.map(({ client }) => client));
   const links = new Map<number, Link>();
   for (const record of trace) if (record.atUs <= violation!.atUs && !clients.has(record.node)) follow(links, record);
   const states = new Map<string, ConnectionState>();
-  const failing = failingStatements({ trace, violation }).filter(({ last }) => !clients.has(last.from));
+  const failing = failingStatements(run).filter(({ last }) => !clients.has(last.from));
   for (const [node, own] of groupBy(failing, ({ last }) => last.from))
     states.set(node, { lines: own.slice(0, maxStatements).map(describeFailing), isSuspect: true });
   const targetOf = ({ attempt }: Link): string => `${attempt.node} ${attempt.to}`;
