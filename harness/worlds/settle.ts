@@ -107,11 +107,11 @@ class EndSteps {
     return this.knownRequests;
   }
 
-  /** The end of the settle time that begins now. A delayed message can outlast its fault, so at least half of that time follows the last one. */
+  /** The end of the settle time that begins now. A delayed message or a browser's retry can outlast its fault, so at least half of that time follows the last one. */
   deadlineUs(): number {
-    const { graceEndsUs, slowLanesEmptyUs } = this.cluster;
+    const { graceEndsUs, slowLanesEmptyUs, browsers } = this.cluster;
     const { settleUs } = this.setup.scenario;
-    return Math.max(graceEndsUs + settleUs, slowLanesEmptyUs + Math.floor(settleUs / 2));
+    return Math.max(graceEndsUs + settleUs, Math.max(slowLanesEmptyUs, browsers?.retriesUntilUs ?? 0) + Math.floor(settleUs / 2));
   }
 
   /** If nothing judges the final state, the quiet time lasts only while a monitor waits for something. */

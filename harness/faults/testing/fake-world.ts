@@ -76,6 +76,7 @@ export class FakeWorld implements FaultTarget {
     setOffline: (id, node, isOffline) => this.note(isOffline ? "go offline" : "go online", id, node),
     close: (node) => void this.calls.push(`close ${node}`),
     strike: () => {},
+    retriesUntilUs: 0,
     latestWorker: () => undefined,
   };
   readonly stubs: FaultTarget["stubs"] = {

@@ -25,6 +25,7 @@ const lostAgesUs = [0, 100_000, 1_000_000, 5_000_000, writeBackUs];
 export class BrowserRun implements Browsers {
   readonly cluster: Cluster;
   readonly seed: number;
+  retriesUntilUs = 0;
   private readonly tabs = new Map<NodeId, { readonly profile: Profile; readonly slot: TabSlot }>();
 
   /** `profiles`: the tabs of each profile, by its name. */
@@ -87,6 +88,7 @@ export class BrowserRun implements Browsers {
     else slot.offlineBy.delete(id);
     slot.load?.refresh();
     for (const worker of profile.workers) if (worker.slot === slot) worker.refresh();
+    for (const listener of profile.onNetwork) listener();
   }
 
   close(node: NodeId): void {
@@ -126,6 +128,7 @@ export class BrowserRun implements Browsers {
 
   private crash(node: NodeId, crash: BrowserCrash): void {
     const { profile } = this.placeOf(node);
+    profile.isDown = true;
     const writes = profile.disk.crash(crash, this.cluster.nowUs);
     const all = Object.values(writes).flat();
     if (all.length > 0) profile.loss = { cause: crash.cause, writes };

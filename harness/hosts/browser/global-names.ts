@@ -33,6 +33,7 @@ const scopeGlobals: readonly string[] = [
   ...["setTimeout", "setInterval", "clearTimeout", "clearInterval", "requestAnimationFrame", "cancelAnimationFrame"],
   ...["Lock", "LockManager", "Atomics", "Worker"],
   ...["BroadcastChannel", "MessageChannel", "MessagePort", "postMessage"],
+  ...["caches", "Cache", "CacheStorage", "ServiceWorker", "ServiceWorkerRegistration", "SyncManager"],
   ...["fetch", "Request", "WebSocket", "EventSource"],
   ...["XMLHttpRequest", "XMLHttpRequestEventTarget", "XMLHttpRequestUpload", "FileReader", "ProgressEvent"],
   ...["FileSystemHandle", "FileSystemFileHandle", "FileSystemDirectoryHandle", "FileSystemWritableFileStream"],
@@ -46,7 +47,7 @@ export const pageGlobals: readonly string[] = [
   ...scopeGlobals,
   ...["window", "top", "parent", "opener", "Window", "document", "devicePixelRatio", "SharedWorker"],
   ...["requestIdleCallback", "cancelIdleCallback", "Storage", "localStorage", "sessionStorage"],
-  ...["BeforeUnloadEvent", "FocusEvent", "PageTransitionEvent", "StorageEvent"],
+  ...["BeforeUnloadEvent", "FocusEvent", "PageTransitionEvent", "StorageEvent", "ServiceWorkerContainer"],
 ];
 
 export const workerGlobals: readonly string[] = [

@@ -14,6 +14,7 @@ import { createChannels } from "./apis/ports.ts";
 import { createNavigator } from "./apis/surroundings.ts";
 import { createTimers } from "./apis/timers.ts";
 import type { ScriptHost } from "./bundle/run.ts";
+import { createCaches } from "./caches/index.ts";
 import { hiddenGlobals, pageGlobals, sharedWithNode, workerGlobals } from "./global-names.ts";
 import { ProfileDatabases } from "./indexeddb/databases.ts";
 import { MissingApis } from "./missing-apis.ts";
@@ -26,6 +27,7 @@ import type { PageLoad } from "./page-load.ts";
 import { isStandard } from "./standard-names.ts";
 import { createAtomics } from "./workers/atomics.ts";
 import { createWorker } from "./workers/dedicated.ts";
+import { joinServiceWorkers } from "./workers/service/index.ts";
 
 export interface GlobalScope<T> {
   /** `target` behind a proxy. */
@@ -105,14 +107,17 @@ function createIndexedDb(load: PageLoad): Record<string, unknown> {
 
 function commonGlobals(load: PageLoad, node: Runtime, global: PageTarget, missing: MissingApis) {
   const ofNode = node.variables as Readonly<Record<string, unknown>>;
-  const { fetch, Request, sendBeacon } = createFetch(load, node.builtin, global);
+  const service = joinServiceWorkers(load, missing);
+  const { fetch, Request, sendBeacon } = createFetch(load, node.builtin, global, service.intercept);
   const { WebSocket, closeAll } = createWebSocket(load, node.builtin);
   const opfs = createOpfs(load, load.worker?.kind === "dedicated");
   const { addEventListener, removeEventListener, dispatchEvent } = PageTarget.prototype;
   const globals = {
     ...Object.fromEntries(sharedWithNode.map((name) => [name, ofNode[name]])),
     ...{ globalThis: global, self: global, origin: load.url.origin, isSecureContext: true, crossOriginIsolated: false, Promise },
-    navigator: createNavigator(load, missing, sendBeacon, opfs),
+    navigator: createNavigator(load, missing, sendBeacon, opfs, service.container),
+    ...service.globals,
+    ...createCaches(load, fetch),
     ...{ fetch, Request, WebSocket, EventSource: createEventSource(load, fetch) },
     ...{ ...(load.worker?.kind !== "service" && createXhr(load, fetch)), ...createFileReader(load), ...opfs.globals },
     ...eventClasses,

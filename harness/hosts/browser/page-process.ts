@@ -111,6 +111,7 @@ export class PageProcess extends NodeProcess {
     const { slot } = load;
     load.site = program.code();
     slot.load = load;
+    load.profile.isDown = false;
     slot.departure = undefined;
     const window = openWindow(load, node, () => this.leave({ how: "reload" }, true));
     this.window = window;

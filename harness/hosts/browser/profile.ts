@@ -72,6 +72,10 @@ export class Profile {
   readonly workers = new Set<RunningWorker>();
   /** What its last crash has lost, until the next load has stated that. */
   loss: { readonly cause: BrowserCrash["cause"]; readonly writes: Loss } | undefined;
+  /** Whether its browser has crashed, and no page has loaded since. */
+  isDown = false;
+  /** Called when a tab has lost or regained the network. */
+  readonly onNetwork: (() => void)[] = [];
   readonly maxHopMs: number;
   private readonly origins = new Map<string, Map<unknown, unknown>>();
 

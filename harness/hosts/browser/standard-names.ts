@@ -21,8 +21,8 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     CSSNumericArray CSSNumericValue CSSPageRule CSSPerspective CSSPositionTryDescriptors CSSPositionTryRule CSSPositionValue
     CSSPropertyRule CSSPseudoElement CSSRotate CSSRule CSSRuleList CSSScale CSSScopeRule CSSSkew CSSSkewX CSSSkewY
     CSSStartingStyleRule CSSStyleDeclaration CSSStyleRule CSSStyleSheet CSSStyleValue CSSSupportsRule CSSTransformComponent
-    CSSTransformValue CSSTransition CSSTranslate CSSUnitValue CSSUnparsedValue CSSVariableReferenceValue CSSViewTransitionRule Cache
-    CacheStorage CanvasCaptureMediaStreamTrack CanvasGradient CanvasPattern CanvasRenderingContext2D CaptureController CaretPosition
+    CSSTransformValue CSSTransition CSSTranslate CSSUnitValue CSSUnparsedValue CSSVariableReferenceValue CSSViewTransitionRule
+    CanvasCaptureMediaStreamTrack CanvasGradient CanvasPattern CanvasRenderingContext2D CaptureController CaretPosition
     ChannelMergerNode ChannelSplitterNode ChapterInformation CharacterBoundsUpdateEvent CharacterData Clipboard ClipboardChangeEvent
     ClipboardEvent ClipboardItem CloseWatcher CommandEvent Comment CompositionEvent ConstantSourceNode
     ContentVisibilityAutoStateChangeEvent ConvolverNode CookieChangeEvent CookieStore CookieStoreManager CrashReportContext
@@ -102,11 +102,11 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     SVGTextContentElement SVGTextElement SVGTextPathElement SVGTextPositioningElement SVGTitleElement SVGTransform SVGTransformList
     SVGUnitTypes SVGUseElement SVGViewElement Sanitizer Scheduler Scheduling Screen ScreenDetailed ScreenDetails ScreenOrientation
     ScriptProcessorNode ScrollTimeline SecurityPolicyViolationEvent Selection Sensor SensorErrorEvent Serial SerialPort
-    ServiceWorker ServiceWorkerContainer ServiceWorkerRegistration ShadowRoot SnapEvent SourceBuffer SourceBufferList
+    ShadowRoot SnapEvent SourceBuffer SourceBufferList
     SpeechGrammar SpeechGrammarList SpeechRecognition SpeechRecognitionErrorEvent SpeechRecognitionEvent SpeechRecognitionPhrase
     SpeechSynthesis SpeechSynthesisErrorEvent SpeechSynthesisEvent SpeechSynthesisUtterance SpeechSynthesisVoice StaticRange
     StereoPannerNode StorageBucket StorageBucketManager StorageManager StylePropertyMap StylePropertyMapReadOnly StyleSheet
-    StyleSheetList SubmitEvent Subscriber Summarizer SuppressedError SyncManager TEMPORARY TaskAttributionTiming TaskController
+    StyleSheetList SubmitEvent Subscriber Summarizer SuppressedError TEMPORARY TaskAttributionTiming TaskController
     TaskPriorityChangeEvent TaskSignal Temporal Text TextEvent TextFormat TextFormatUpdateEvent TextMetrics TextTrack TextTrackCue
     TextTrackCueList TextTrackList TextUpdateEvent TimeRanges TimelineTrigger TimelineTriggerRange TimelineTriggerRangeList
     ToggleEvent Touch TouchEvent TouchList TrackEvent TransitionEvent Translator TreeWalker TrustedHTML TrustedScript
@@ -127,7 +127,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     XRLightEstimate XRLightProbe XRPlane XRPlaneSet XRPose XRProjectionLayer XRQuadLayer XRRay XRReferenceSpace
     XRReferenceSpaceEvent XRRenderState XRRigidTransform XRSession XRSessionEvent XRSpace XRSubImage XRSystem
     XRTransientInputHitTestResult XRTransientInputHitTestSource XRView XRViewerPose XRViewport XRVisibilityMaskChangeEvent
-    XRWebGLBinding XRWebGLDepthInformation XRWebGLLayer XRWebGLSubImage XSLTProcessor alert blur caches captureEvents chrome
+    XRWebGLBinding XRWebGLDepthInformation XRWebGLLayer XRWebGLSubImage XSLTProcessor alert blur captureEvents chrome
     clientInformation close confirm cookieStore crashReport createImageBitmap credentialless customElements documentPictureInPicture
     event external fence fetchLater find focus frameElement frames getComputedStyle getScreenDetails getSelection history
     innerHeight innerWidth launchQueue length locationbar matchMedia menubar moveBy moveTo navigation offscreenBuffering open
@@ -143,7 +143,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     deviceMemory devicePosture doNotTrack geolocation getBattery getGamepads getInstalledRelatedApps getInterestGroupAdAuctionData
     getUserMedia gpu hid ink javaEnabled joinAdInterestGroup keyboard leaveAdInterestGroup login managed mediaCapabilities
     mediaDevices mediaSession mimeTypes pdfViewerEnabled permissions plugins presentation productSub protectedAudience
-    registerProtocolHandler requestMIDIAccess requestMediaKeySystemAccess runAdAuction scheduling serial serviceWorker setAppBadge
+    registerProtocolHandler requestMIDIAccess requestMediaKeySystemAccess runAdAuction scheduling serial setAppBadge
     storageBuckets unregisterProtocolHandler updateAdInterestGroups usb userActivation userAgentData vendorSub vibrate
     virtualKeyboard wakeLock webkitGetUserMedia webkitPersistentStorage webkitTemporaryStorage windowControlsOverlay xr`),
   document: words(`
@@ -168,6 +168,10 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     scrollingElement startViewTransition styleSheets textContent timeline vlinkColor webkitCancelFullScreen
     webkitCurrentFullScreenElement webkitExitFullscreen webkitFullscreenElement webkitFullscreenEnabled webkitHidden
     webkitIsFullScreen webkitVisibilityState when write writeln xmlEncoding xmlStandalone xmlVersion`),
+  registration: words(
+    "backgroundFetch cookies getNotifications navigationPreload paymentManager periodicSync pushManager showNotification",
+  ),
+  client: words("navigate"),
   location: words("ancestorOrigins assign replace"),
 };
 

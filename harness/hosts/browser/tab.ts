@@ -30,8 +30,8 @@ export type TabEnding = "reload" | "close" | "kill" | "worker";
 
 export type WorkerKind = "dedicated" | "shared" | "service";
 
-/** "close": by itself. "orphan": the pages that used it have gone. "stop": the browser has stopped an idle service worker. */
-export type WorkerEnding = "terminate" | "close" | "orphan" | "stop" | "kill" | "power-cut";
+/** "close": by itself. "orphan": the pages that used it have gone. "stop": the browser has stopped an idle service worker. The last three are those of a service worker too. */
+export type WorkerEnding = "terminate" | "close" | "orphan" | "stop" | "kill" | "power-cut" | "timeout" | "redundant" | "failure";
 
 export interface WorkerIdentity {
   readonly kind: WorkerKind;

@@ -6,6 +6,8 @@ import type { Version } from "./rollout.ts";
 
 /** What faults can do to tabs. A change that is made under a fault's `id` lasts as long as any fault requires it. */
 export interface Browsers {
+  /** When the last retry of a background sync is due, in µs. An app cannot hasten it. */
+  readonly retriesUntilUs: number;
   /** The tabs of this node's profile, including itself. Empty if the node is not a tab. */
   tabsBeside(node: NodeId): readonly NodeId[];
   /** The person turns away from the tab, or comes back. `onEffect` is called if the tab becomes hidden. */
@@ -54,6 +56,10 @@ export type PageFact =
   | "worker-start"
   | "worker-pause"
   | "worker-end"
+  | "service-worker-event"
+  | "service-worker-response"
+  | "service-worker-failure"
+  | "controller-change"
   | "uncaught-error";
 
 /** The details of such a fact that only a trace contains. */

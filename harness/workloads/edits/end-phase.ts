@@ -24,6 +24,8 @@ const agreementUs = 10_000_000;
 const finalAgreementUs = 2_000_000;
 /** The pause between comparisons doubles within this range, from the heal and from the beginning of an agreement. */
 const pauseUs = { min: 1_000_000, max: 16_000_000 } as const;
+/** The settle time begins again at a browser's retry of a background sync, unless an app keeps those coming for this long. */
+const maxRetryWaitUs = 1_800_000_000;
 
 interface Result {
   readonly comparison: Comparison;
@@ -147,7 +149,7 @@ export class EndPhase {
 
   /** Returns the last comparison, or undefined if the run has ended before that. */
   private awaitAgreement(
-    deadlineUs: number,
+    usualDeadlineUs: number,
     forUs: number,
     occasion: Pick<Comparison, "isAfterReopening" | "finalEdits">,
   ): Result | undefined {
@@ -156,6 +158,8 @@ export class EndPhase {
     this.agreedSinceUs = undefined;
     for (;;) {
       const agreedSinceUs: number | undefined = this.agreedSinceUs;
+      const retryUs = Math.min(cluster.browsers?.retriesUntilUs ?? 0, sinceUs + maxRetryWaitUs);
+      const deadlineUs = Math.max(usualDeadlineUs, retryUs > sinceUs ? retryUs + this.context.settleUs : 0);
       const endUs = Math.min(deadlineUs, (agreedSinceUs ?? deadlineUs) + forUs);
       const waitUs = Math.min(pauseUs.max, Math.max(pauseUs.min, cluster.nowUs - (agreedSinceUs ?? sinceUs)));
       cluster.linger(Math.max(0, Math.min(waitUs, endUs - cluster.nowUs)));
@@ -166,7 +170,8 @@ export class EndPhase {
       this.agreedSinceUs = problem === undefined ? (agreedSinceUs ?? comparison.atUs) : undefined;
       if (problem === undefined) this.mayBeBusyUntil(cluster.nowUs);
       if (comparison.atUs >= (problem === undefined ? endUs : deadlineUs)) return { comparison, problem };
-      if (this.context.mayEndEarly === true && this.isStuck({ comparison, problem })) return { comparison, problem };
+      const mayEnd = this.context.mayEndEarly === true && (retryUs <= sinceUs || comparison.atUs > retryUs + agreementUs);
+      if (mayEnd && this.isStuck({ comparison, problem })) return { comparison, problem };
     }
   }
 

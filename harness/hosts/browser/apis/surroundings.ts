@@ -75,6 +75,7 @@ export function createNavigator(
   missing: MissingApis,
   sendBeacon: PageRequests["sendBeacon"],
   { getDirectory }: Opfs,
+  serviceWorker: (() => unknown) | undefined,
 ): object {
   const later =
     <T>(value: T) =>
@@ -87,7 +88,7 @@ export function createNavigator(
     persisted: later(false),
     getDirectory,
   };
-  return missing.watch("navigator", {
+  const navigator = {
     userAgent,
     appName: "Netscape",
     appVersion: userAgent.replace("Mozilla/", ""),
@@ -106,5 +107,8 @@ export function createNavigator(
     locks: createLocks(load),
     storage,
     ...(load.worker === undefined && { sendBeacon }),
-  });
+  };
+  if (serviceWorker !== undefined)
+    Object.defineProperty(navigator, "serviceWorker", { get: serviceWorker, enumerable: true, configurable: true });
+  return missing.watch("navigator", navigator);
 }

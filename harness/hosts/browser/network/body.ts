@@ -99,6 +99,13 @@ export class Body {
     if (waiter !== undefined) this.feed.scope.post("network", waiter);
   }
 
+  /** Undefined unless all bytes have arrived, and nothing has been read. */
+  takeWhole(): Buffer | undefined {
+    if (this.feed.ending !== "complete" || this.isUnusable) return undefined;
+    this.isUsed = true;
+    return this.take();
+  }
+
   /** Resolves in a later task even if all bytes have arrived, so an IndexedDB transaction does not stay active until then. */
   async collect(): Promise<Buffer> {
     const { feed } = this;
@@ -143,4 +150,13 @@ export class Body {
       controller.byobRequest?.respond(0);
     }
   }
+}
+
+/** A body all of whose bytes have arrived. */
+export function wholeBody(scope: NetworkScope, signal: AbortSignal | undefined, bytes: Uint8Array): Body {
+  const feed = new BodyFeed(scope, signal);
+  const body = new Body(feed);
+  feed.add(bytes);
+  feed.end(true);
+  return body;
 }

@@ -18,6 +18,12 @@ const keepaliveQuota = 65_536;
 
 export type PageFetch = (input: unknown, init?: RequestInit) => Promise<Response>;
 
+/** Makes a request without a service worker, after so many redirects. Resolves to undefined for a network error. */
+export type Send = (call: Call, redirects: number) => Promise<Response | undefined>;
+
+/** Lets a service worker handle a request. */
+export type Interceptor = (call: Call, send: Send) => ReturnType<Send>;
+
 export interface PageRequests {
   readonly fetch: PageFetch;
   readonly Request: unknown;
@@ -46,8 +52,14 @@ async function fetchLocal(scope: NetworkScope, { url, method, headers, signal }:
 }
 
 /** `global`: the only object besides none on which `fetch` may be called. */
-export function createFetch(scope: NetworkScope, builtin: (name: string) => unknown, global: object): PageRequests {
+export function createFetch(
+  scope: NetworkScope,
+  builtin: (name: string) => unknown,
+  global: object,
+  intercept: Interceptor,
+): PageRequests {
   const client = new HttpClient(scope, builtin);
+  const send: Send = (call, redirects) => fetchSiteFile(scope, call) ?? transfer(client, call, redirects);
   const absolute = (input: unknown): URL | Request => (input instanceof Request ? input : new URL(String(input), scope.url));
   let keepaliveBytes = 0;
   async function fetch(this: unknown, input: unknown, init?: RequestInit): Promise<Response> {
@@ -64,9 +76,7 @@ export function createFetch(scope: NetworkScope, builtin: (name: string) => unkn
       const body = await unread?.arrayBuffer();
       given.signal?.throwIfAborted();
       const call = body === undefined ? given : { ...given, body: Buffer.from(body) };
-      const response = await (/^https?:$/.test(call.url.protocol)
-        ? (fetchSiteFile(scope, call) ?? transfer(client, call))
-        : fetchLocal(scope, call));
+      const response = await (/^https?:$/.test(call.url.protocol) ? intercept(call, send) : fetchLocal(scope, call));
       if (response === undefined) throw networkError();
       return response;
     } finally {

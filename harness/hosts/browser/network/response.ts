@@ -1,6 +1,7 @@
 /** The Response that a page's `fetch` returns. It reads its own body, because the streams of Node's class cost more than the whole request. */
 
-import type { Body } from "./body.ts";
+import { type Body, wholeBody } from "./body.ts";
+import type { NetworkScope } from "./scope.ts";
 
 export interface ResponseHead {
   readonly type: Response["type"];
@@ -31,6 +32,10 @@ class PageResponse extends Base {
     super();
     this.#head = head;
     this.#body = body;
+  }
+
+  static takeWholeBody(response: object): Buffer | undefined {
+    return #body in response ? response.#body?.takeWhole() : undefined;
   }
 
   get type(): string {
@@ -104,3 +109,15 @@ const isVisible = ([name]: readonly [string, string]): boolean => name !== "set-
 export function createResponse(head: ResponseHead, body?: Body): Response {
   return new PageResponse(head, body) as unknown as Response;
 }
+
+/** A response whose body has arrived. */
+export function createWholeResponse(scope: NetworkScope, head: ResponseHead, bytes: Uint8Array | undefined): Response {
+  return createResponse(head, bytes && wholeBody(scope, undefined, bytes));
+}
+
+export function headOf({ type, url, redirected, status, statusText, headers }: Response): ResponseHead {
+  return { type, url, redirected, status, statusText, headers: Object.fromEntries(headers) };
+}
+
+/** Uses up the body of a response at once, if that is one of the browser's own and has arrived. */
+export const { takeWholeBody } = PageResponse;

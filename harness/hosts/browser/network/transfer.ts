@@ -7,7 +7,7 @@ import { Body, BodyFeed } from "./body.ts";
 import type { Call } from "./call.ts";
 import type { HttpClient, ResponseListener } from "./http-client.ts";
 import { encodeRequest } from "./request.ts";
-import { createResponse } from "./response.ts";
+import { createResponse, type ResponseHead } from "./response.ts";
 
 const redirectStatuses: readonly number[] = [301, 302, 303, 307, 308];
 const maxRedirects = 20;
@@ -24,6 +24,19 @@ function redirected(call: Call, status: number, location: string): Call | undefi
       : becomesGet && /^content-(?:encoding|language|location|type)$/.test(name);
   const headers = Object.fromEntries(Object.entries(call.headers).filter(([name]) => !isDropped(name)));
   return { ...call, url, headers, ...(becomesGet && { method: "GET", body: undefined }) };
+}
+
+/** What follows a response: "none" if it is no redirect, the next call, the response that ends the call, or undefined for a network error. */
+export function redirectOf(
+  call: Call,
+  { status, headers }: Pick<ResponseHead, "status" | "headers">,
+): "none" | Call | Response | undefined {
+  const location: string | undefined = headers["location"];
+  if (!redirectStatuses.includes(status) || (location === undefined && call.redirect === "follow")) return "none";
+  if (call.redirect !== "manual") return call.redirect === "follow" ? redirected(call, status, location!) : undefined;
+  // The page learns only that there was a redirect.
+  const url = call.url.href.replace(/#.*/, "");
+  return createResponse({ type: "opaqueredirect", url, redirected: false, status: 0, statusText: "", headers: {} });
 }
 
 type BodyListener = Omit<ResponseListener, "onHead">;
@@ -99,14 +112,11 @@ function follow(client: HttpClient, call: Call | undefined, redirects: number, s
   const onHead = ({ status, statusText, headers }: HttpMessage): BodyListener | undefined => {
     hasHead = true;
     const url = call.url.href.replace(/#.*/, "");
-    const location: string | undefined = headers["location"];
-    if (redirectStatuses.includes(status) && (location !== undefined || call.redirect !== "follow")) {
+    const next = redirectOf(call, { status, headers });
+    if (next !== "none") {
       exchange.skipBody();
-      // The page learns only that there was a redirect.
-      if (call.redirect === "manual")
-        settle(createResponse({ type: "opaqueredirect", url, redirected: false, status: 0, statusText: "", headers: {} }));
-      else if (scope.isAlive || call.keepalive)
-        follow(client, call.redirect === "follow" ? redirected(call, status, location!) : undefined, redirects + 1, settle);
+      if (next instanceof Response) settle(next);
+      else if (scope.isAlive || call.keepalive) follow(client, next, redirects + 1, settle);
       return undefined;
     }
     if (!scope.isAlive) return undefined;
@@ -123,9 +133,9 @@ function follow(client: HttpClient, call: Call | undefined, redirects: number, s
  * Resolves in a task, and to undefined for a network error.
  * @throws the reason of the call's signal, at once and not in a task.
  */
-export async function transfer(client: HttpClient, call: Call): Promise<Response | undefined> {
+export async function transfer(client: HttpClient, call: Call, redirects = 0): Promise<Response | undefined> {
   const response = await new Promise<Response | undefined>((resolve) =>
-    follow(client, call, 0, (result) =>
+    follow(client, call, redirects, (result) =>
       call.signal?.aborted === true ? resolve(undefined) : client.scope.post("network", () => resolve(result)),
     ),
   );

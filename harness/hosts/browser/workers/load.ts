@@ -21,6 +21,9 @@ const endings: Readonly<Record<WorkerEnding, string>> = {
   stop: "is stopped, since it is idle",
   kill: "is killed",
   "power-cut": "loses power",
+  timeout: "is stopped, since an event has taken five minutes",
+  redundant: "is stopped, since the browser has no more use for this version",
+  failure: "is stopped, since its script has thrown",
 };
 
 export class WorkerLoad extends PageLoad {

@@ -20,6 +20,8 @@ export interface WorkerScript {
   readonly hash: string;
   /** The page that has named the script, in the version that it had. Its workers and files are those of the script. */
   readonly site: Code;
+  /** The paths of the scripts that it has imported so far. */
+  readonly imported: Set<string>;
   /** Call it in the worker. */
   load(load: PageLoad): Run | Promise<Run>;
 }
@@ -61,14 +63,15 @@ export function findScript(from: PageLoad, url: URL): WorkerScript {
       const text = await blob.text();
       return (scope, type) => runPlainScript(scope, text, "blob-url.js", type);
     };
-    return { hash: url.href, site, load };
+    return { hash: url.href, site, imported: new Set(), load };
   }
   const packed = lookUp(from, site, url);
   const run = runnerOf(packed, from);
-  return { hash: packed.hash, site, load: () => run };
+  return { hash: packed.hash, site, imported: new Set(), load: () => run };
 }
 
 /** One argument of `importScripts`. */
-export function importScript(scope: WorkerScope, { site }: WorkerScript, url: URL): void {
+export function importScript(scope: WorkerScope, { site, imported }: WorkerScript, url: URL): void {
+  imported.add(url.pathname);
   runnerOf(lookUp(scope.load, site, url), scope.load)(scope, "classic");
 }

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Browser, type BrowserContext, type CDPSession, chromium, type Page } from "playwright-core";
-import { type Action, codeOf, isAction, outcomeOf, type Probe, pageScript, type TabName } from "./probe.ts";
+import { type Action, codeOf, idleMs, isAction, outcomeOf, type Probe, pageScript, type TabName } from "./probe.ts";
 
 interface OpenTab {
   readonly page: Page;
@@ -55,8 +55,7 @@ export class ChromiumProfile {
       spawn(executable, [...flags, `--user-data-dir=${this.folder}`, "about:blank"], { stdio: "ignore" }),
     );
     this.origin = `http://127.0.0.1:${Number(String(await once(server.stdout, "data")))}`;
-    this.browser = await chromium.connectOverCDP(`http://127.0.0.1:${await this.debuggingPort()}`, { noDefaults: true });
-    this.context = this.browser.contexts()[0]!;
+    await this.connect();
   }
 
   async stop(): Promise<void> {
@@ -86,6 +85,23 @@ export class ChromiumProfile {
   /** Returns the value of an expression in the server's start page. */
   async evaluate<T>(expression: string): Promise<T> {
     return (this.tabs.get("a") ?? (await this.open("a"))).page.evaluate<T>(expression);
+  }
+
+  private async connect(): Promise<void> {
+    this.browser = await chromium.connectOverCDP(`http://127.0.0.1:${await this.debuggingPort()}`, { noDefaults: true });
+    this.context = this.browser.contexts()[0]!;
+  }
+
+  /** Chromium stops no worker to which a debugger is attached. */
+  private async stayIdle(): Promise<void> {
+    for (const [name, { page }] of this.tabs) await page.evaluate(`globalThis.tabName = "${name}"`);
+    await this.browser!.close();
+    await sleep(idleMs);
+    await this.connect();
+    for (const page of this.context.pages()) {
+      const name = await page.evaluate<TabName | undefined>("globalThis.tabName");
+      if (name !== undefined) this.tabs.set(name, { page, session: await this.context.newCDPSession(page) });
+    }
   }
 
   private async debuggingPort(): Promise<number> {
@@ -148,6 +164,11 @@ export class ChromiumProfile {
           origin: this.origin,
           ...(action === "fill disk" && { quotaSize: 1 }),
         });
+      case "kill service worker":
+        await session.send("ServiceWorker.enable");
+        return session.send("ServiceWorker.stopAllWorkers");
+      case "stay idle":
+        return this.stayIdle();
       default:
         return this.context.setOffline(action === "offline");
     }

@@ -8,6 +8,7 @@ import { indexedDbProbes } from "./indexeddb.ts";
 import { networkProbes } from "./network.ts";
 import { pageProbes } from "./page.ts";
 import type { Probe } from "./probe.ts";
+import { serviceWorkerProbes } from "./service-workers.ts";
 import { sharingProbes } from "./sharing.ts";
 import { syncProbes } from "./sync.ts";
 import { workerProbes } from "./workers.ts";
@@ -20,6 +21,7 @@ export const groups: Readonly<Record<string, readonly Probe[]>> = {
   "the page": pageProbes,
   "a tab's end": endingProbes,
   "several APIs together": syncProbes,
+  "service workers": serviceWorkerProbes,
 };
 
 export const probes: readonly Probe[] = [...Object.values(groups).flat(), ...workerProbes];

@@ -20,7 +20,11 @@ export const actions = [
   "online",
   "fill disk",
   "free disk",
+  "kill service worker",
+  "stay idle",
 ] as const;
+/** How long the action "stay idle" lasts, in ms. */
+export const idleMs = 40_000;
 export type Action = (typeof actions)[number];
 export type TabName = "a" | "b" | "c";
 export type Step = readonly [tab: TabName, codeOrAction: string];
@@ -101,6 +105,22 @@ async function cookies(options) {
 function watch(target, name, ...types) {
   for (const type of types) target.addEventListener(type, () => see(name + " " + type));
 }
+// For the probes of service workers.
+const container = navigator.serviceWorker;
+const register = (query = "") => container.register("/service-worker.js?key=" + key + "&" + query);
+const reach = async (worker, state) => (await until(() => worker.state === state), worker.state);
+const install = async (query, state = "activated") => reach((await register(query)).installing, state);
+const get = (name, init) => attempt(async () => (await fetch("/echo?sw=" + name, init)).text());
+const ask = (worker, command) => new Promise((resolve) => {
+  const { port1, port2 } = new MessageChannel();
+  port1.onmessage = ({ data }) => resolve(data);
+  worker.postMessage(command, [port2]);
+});
+const places = async () => {
+  const found = await container.getRegistration();
+  return found ? [found.installing, found.waiting, found.active].map((worker) => worker?.state ?? null) : "none";
+};
+const follow = (worker, name = "") => worker.addEventListener("statechange", () => see(name + worker.state));
 `;
 
 /** The code of all steps. The page calls it by its place in this list. */

@@ -14,6 +14,8 @@ const eventStream = { "content-type": "text/event-stream" };
 const routes = {
   "/": (_, response) => response.writeHead(200, { "content-type": "text/html" }).end('<script src="/page.js"></script>'),
   "/page.js": (_, response) => response.writeHead(200, { "content-type": "text/javascript" }).end(readFileSync(process.env.PAGE)),
+  "/service-worker.js": (_, response) =>
+    response.writeHead(200, { "content-type": "text/javascript" }).end(readFileSync("service-worker.js")),
   "/echo": ({ method, headers }, response, body) =>
     response.end(JSON.stringify([method, body, headers["x-note"], headers["content-type"], headers.origin !== undefined])),
   "/redirect": (_, response) => response.writeHead(307, { location: "/echo" }).end(),

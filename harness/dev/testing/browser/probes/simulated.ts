@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
 import { runPages } from "../../../../hosts/browser/testing/pages.ts";
-import { codeOf, isAction, outcomeOf, type Probe, pageScript, type Step } from "./probe.ts";
+import { codeOf, idleMs, isAction, outcomeOf, type Probe, pageScript, type Step } from "./probe.ts";
 
 const nodes = { a: "tab1", b: "tab2", c: "tab3" };
 const date = "2030-01-01T00:00:00Z";
@@ -20,8 +20,14 @@ const spells: Readonly<Record<string, readonly [fault: string, until: string]>> 
 
 /** Long enough for a step that gets what it waits for. */
 function lengthMs([, text]: Step, isHidden: boolean): number {
+  if (text === "stay idle") return idleMs;
   const waits = [...text.matchAll(/\bwait\((\d+)\)/g)].reduce((sum, [, ms]) => sum + Number(ms), 0);
-  return 300 + waits + 400 * (text.match(/\b(?:heard|until|recorded|fetch|for)\b/g)?.length ?? 0) + (isHidden ? 2_000 : 0);
+  return (
+    300 +
+    waits +
+    400 * (text.match(/\b(?:heard|until|recorded|fetch|for|install|get|ask)\b/g)?.length ?? 0) +
+    (isHidden ? 2_000 : 0)
+  );
 }
 
 interface Timetable {
@@ -45,6 +51,7 @@ function schedule(probes: readonly Probe[], code: readonly string[]): Timetable 
       const [fault = endings[text], until] = spells[text] ?? [];
       const forMs = until === undefined ? 50 : times[all.findIndex(([, other], j) => j > i && other === until)]! - atMs;
       if (!isAction(text)) calls.push({ probe, node, code: code.indexOf(text), atMs });
+      if (text === "kill service worker") faults.push({ kill: "service-worker", at: `${atMs}ms`, for: "50ms" });
       if (fault === undefined) continue;
       faults.push({ [fault]: node, at: `${atMs}ms`, for: `${forMs}ms`, ...(fault === "kill" && { between: "handlers" }) });
     }
@@ -73,7 +80,11 @@ export async function simulate(probes: readonly Probe[], seeds: number): Promise
     }`;
   const server = `process.env.PORT = "3000"; ${readFileSync(join(import.meta.dirname, "server.js"), "utf8")}`;
   const role = { profiles: 1, tabs: 3 };
-  const runs = await runPages({ page, server, role, files: filesOfWs(), faults, forMs: endMs, seeds, scenario: { date } });
+  const files = {
+    ...filesOfWs(),
+    "public/service-worker.js": readFileSync(join(import.meta.dirname, "service-worker.js"), "utf8"),
+  };
+  const runs = await runPages({ page, server, role, files, faults, forMs: endMs, seeds, scenario: { date } });
   const resultsOf = ({ lines, run }: (typeof runs)[number]): (string | undefined)[] => {
     if (run.verdict !== "valid") throw new Error(`the probes' run is ${run.verdict}: ${run.violation?.sentence}`);
     const printed = Object.values(nodes).flatMap(lines);

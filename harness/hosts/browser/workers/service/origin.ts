@@ -1,0 +1,203 @@
+/**
+ * What the browser of a profile knows of the service workers of one origin: their registrations, and the pages that they may control.
+ *
+ * This is the part of Chromium's main process. It belongs to no tab, and runs no code of the app. Pages and workers call it directly, and it
+ * reaches them only through tasks: see `View`.
+ */
+
+import { createHash } from "node:crypto";
+import type { BrowserRun } from "../../browser-run.ts";
+import type { PageLoad } from "../../page-load.ts";
+import type { Profile } from "../../profile.ts";
+import type { WorkerScope } from "../scope.ts";
+import { findScript, type WorkerScript } from "../scripts.ts";
+import type { PageLink } from "./container.ts";
+import { Registration, type Settle } from "./registration.ts";
+import type { ScriptChoice, ServiceVersion } from "./version.ts";
+import type { View } from "./view.ts";
+
+/** A page, or a dedicated or shared worker. */
+export class Client {
+  readonly load: PageLoad;
+  controller: ServiceVersion | undefined;
+  /** Set when a page uses `navigator.serviceWorker`. */
+  link: PageLink | undefined;
+  private readonly number: number;
+
+  constructor(load: PageLoad, number: number) {
+    this.load = load;
+    this.number = number;
+  }
+
+  get id(): string {
+    const hex = createHash("md5").update(`${this.load.run.seed} ${this.load.profile.name} ${this.number}`).digest("hex");
+    return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, "$1-$2-4$3-8$4-");
+  }
+
+  setController(version: ServiceVersion): void {
+    const { load } = this;
+    this.controller = version;
+    const text = `is now controlled by the service worker ${version.choice.url.pathname}`;
+    load.post("message", () => load.state("controller-change", () => ({ text })));
+    this.link?.onController();
+  }
+
+  checkReady(): void {
+    this.link?.checkReady();
+  }
+}
+
+/** For each run, by origin: the page that has loaded last in any profile. It has the files that the site serves now. */
+const latestPages = new WeakMap<BrowserRun, Map<string, PageLoad>>();
+
+export class OriginWorkers {
+  readonly run: BrowserRun;
+  readonly profile: Profile;
+  /** By scope. */
+  readonly registrations = new Map<string, Registration>();
+  /** Oldest first. A page that is being reloaded stays here until its successor has loaded. */
+  readonly clients = new Set<Client>();
+  readonly views = new Set<View>();
+  /** What waits for a browser that has crashed to start again. */
+  readonly afterRestart: (() => void)[] = [];
+  readonly globalsOf: (version: ServiceVersion, scope: WorkerScope) => Record<string, unknown>;
+  private lastPage: PageLoad;
+  private count = 0;
+  /** By scope. The first one is running. */
+  private readonly jobs = new Map<string, (() => void)[]>();
+
+  constructor(first: PageLoad, globalsOf: OriginWorkers["globalsOf"]) {
+    this.run = first.run;
+    this.profile = first.profile;
+    this.lastPage = first;
+    this.globalsOf = globalsOf;
+    this.profile.onNetwork.push(() => this.registrations.size > 0 && this.later(() => this.fireSyncs()));
+  }
+
+  get nowUs(): number {
+    return this.run.cluster.nowUs;
+  }
+
+  get isOnline(): boolean {
+    return this.profile.slots.every(({ offlineBy }) => offlineBy.size === 0);
+  }
+
+  get pages(): Client[] {
+    return [...this.clients].filter(({ load }) => load.worker === undefined && load.isAlive);
+  }
+
+  /** The page beside which a worker starts. */
+  get host(): PageLoad {
+    return this.pages.at(-1)?.load ?? this.lastPage;
+  }
+
+  hopMs(): number {
+    return this.lastPage.hopMs();
+  }
+
+  /** Does `work` in the browser, outside any tab. */
+  later(work: () => void, delayMs = this.hopMs()): void {
+    this.run.cluster.at(this.nowUs + Math.round(delayMs * 1_000), work);
+  }
+
+  /** The registration with the longest scope that applies to a URL. */
+  match({ href }: URL): Registration | undefined {
+    const fitting = [...this.registrations.values()].filter(({ scope }) => href.startsWith(scope));
+    return fitting.sort((a, b) => b.scope.length - a.scope.length)[0];
+  }
+
+  clientsOf(registration: Registration): Client[] {
+    return [...this.clients].filter(({ controller }) => controller?.registration === registration);
+  }
+
+  /** Call it before the script of a page or worker runs. */
+  addClient(load: PageLoad): Client {
+    const client = new Client(load, this.count++);
+    if (load.worker === undefined) this.onPageLoad(load);
+    client.controller = this.match(load.url)?.active;
+    this.clients.add(client);
+    load.onEnd.push((how) => how === "reload" || this.removeClient(client));
+    if (load.worker !== undefined) return client;
+    for (const other of this.clients) if (other.load.slot === load.slot && !other.load.isAlive) this.removeClient(other);
+    client.controller?.registration.updateSoon();
+    return client;
+  }
+
+  /** `from`: the page that asks. Ends the run if the site has no such script. */
+  register(
+    from: PageLoad,
+    scope: string,
+    choice: ScriptChoice,
+    settle: (registration: Registration, error?: string) => void,
+  ): void {
+    const script = this.served(choice.url) ?? findScript(from, choice.url);
+    this.enqueue(scope, (finish) => {
+      const registration = this.registrations.get(scope) ?? new Registration(this, scope);
+      const known = registration.newest?.choice;
+      this.registrations.set(scope, registration);
+      if (known?.url.href !== choice.url.href || known.type !== choice.type)
+        registration.update(choice, script, (error) => settle(registration, error), finish);
+      else {
+        settle(registration);
+        finish();
+      }
+    });
+  }
+
+  update(registration: Registration, settle: Settle): void {
+    this.enqueue(registration.scope, (finish) => {
+      const choice = registration.isRegistered ? registration.newest?.choice : undefined;
+      const script = choice && this.isOnline ? this.served(choice.url) : undefined;
+      if (script !== undefined) registration.update(choice!, script, settle, finish);
+      else {
+        settle(choice === undefined ? "Not found" : "An unknown error occurred when fetching the script.");
+        finish();
+      }
+    });
+  }
+
+  unregister(scope: string, settle: (wasRegistered: boolean) => void): void {
+    this.enqueue(scope, (finish) => {
+      const registration = this.registrations.get(scope);
+      settle(this.registrations.delete(scope));
+      registration?.advance();
+      finish();
+    });
+  }
+
+  private onPageLoad(load: PageLoad): void {
+    this.lastPage = load;
+    latestPages.set(this.run, (latestPages.get(this.run) ?? new Map<string, PageLoad>()).set(load.url.origin, load));
+    if (this.registrations.size === 0) return;
+    for (const work of this.afterRestart.splice(0)) work();
+    for (const registration of this.registrations.values()) registration.advance();
+    this.fireSyncs();
+  }
+
+  private removeClient(client: Client): void {
+    const registration = client.controller?.registration;
+    this.clients.delete(client);
+    if (registration !== undefined) this.later(() => registration.advance());
+  }
+
+  private fireSyncs(): void {
+    for (const { sync } of this.registrations.values()) sync.fireDue();
+  }
+
+  /** The script that the site has at this URL now, whatever the version of the page that asks. */
+  private served(url: URL): WorkerScript | undefined {
+    const page = latestPages.get(this.run)?.get(url.origin);
+    return page?.site?.packed.workers?.[url.pathname] && findScript(page, url);
+  }
+
+  /** The jobs of one scope run one after another. */
+  private enqueue(scope: string, job: (finish: () => void) => void): void {
+    const queue = this.jobs.get(scope) ?? [];
+    this.jobs.set(scope, queue);
+    const finish = (): void => {
+      queue.shift();
+      queue[0]?.();
+    };
+    if (queue.push(() => this.later(() => job(finish))) === 1) queue[0]!();
+  }
+}

@@ -1,0 +1,106 @@
+/** What the probes cannot show: long times, upgrades, and the end of a whole browser. */
+
+import { expect, test } from "vitest";
+import { type PageRun, runPage } from "../../testing/pages.ts";
+
+const register =
+  'const container = navigator.serviceWorker; await container.register("/sw.js"); const { sync } = await container.ready;';
+
+async function run(page: string, worker: string, options: Partial<PageRun> = {}) {
+  const result = await runPage({ page: `${register} ${page}`, ...options, files: { "public/sw.js": worker, ...options.files } });
+  const seconds = result.run.trace.flatMap((record) =>
+    record.kind === "log" && record.event === undefined ? `${Math.round(record.atUs / 1e6)} ${record.message}` : [],
+  );
+  const facts = result.run.trace.flatMap((record) => (record.kind === "fact" && record.page?.worker ? record.page.text : []));
+  return { ...result, seconds, facts };
+}
+
+const failing =
+  'onsync = (event) => { console.log(event.tag, event.lastChance); event.waitUntil(Promise.reject(new Error("no"))); };';
+
+test("a failed sync is retried after 5 and 15 more minutes, by a new thread", async () => {
+  const { seconds, facts } = await run('sync.register("a");', failing, { forMs: 4_000_000 });
+  expect(seconds).toEqual(["0 a false", "300 a false", "1200 a true"]);
+  expect(facts.filter((text) => text === "is stopped, since it is idle")).toHaveLength(3);
+  expect(facts).toContain('fails to handle the sync "a" (attempt 3 of 3) (Error: no); that was the last attempt');
+});
+
+test("a sync waits for the network, and needs no open tab", async () => {
+  const faults = [
+    { offline: "tab", at: "1s", for: "4s" },
+    { close: "tab", at: "3s", for: "5s" },
+  ];
+  const { seconds } = await run('self.onoffline = () => sync.register("a");', failing, { faults, forMs: 10_000 });
+  expect(seconds).toEqual(["5 a false"]);
+});
+
+test("a browser that was killed during a sync fires it again when it starts", async () => {
+  const worker = "onsync = (event) => { console.log(event.tag); event.waitUntil(new Promise(() => {})); };";
+  const page = 'if (!(await caches.has("once"))) { await caches.open("once"); sync.register("a"); }';
+  const faults = [{ kill: "profile1", between: "handlers", at: "1s", for: "3s" }];
+  expect((await run(page, worker, { faults, forMs: 10_000, role: { tabs: 2 } })).seconds).toEqual(["0 a", "4 a"]);
+});
+
+test("a browser that was killed during activate fires it again when it starts", async () => {
+  const worker =
+    "onactivate = (event) => { console.log(event.type); event.waitUntil(new Promise((end) => setTimeout(end, 2000))); };";
+  const faults = [{ "power-cut": "tab", at: "1s", for: "3s" }];
+  expect((await run("", worker, { faults, forMs: 10_000 })).seconds).toEqual(["0 activate", "4 activate"]);
+});
+
+test("timers do not keep a worker running, and waitUntil does for five minutes", async () => {
+  const worker = `onmessage = (event) => { setInterval(() => console.log(event.data), event.data * 1000);
+    if (event.data > 100) event.waitUntil(new Promise(() => {})); };`;
+  const page =
+    "const { active } = await container.ready; active.postMessage(20); setTimeout(() => active.postMessage(140), 100_000);";
+  expect((await run(page, worker, { forMs: 700_000 })).seconds).toEqual(["20 20", "240 140", "380 140"]);
+});
+
+/** Both versions have the same page and the same script, which imports a file that differs. */
+function upgrade(onInstall: string, faults: object[]) {
+  const page = `${register} setInterval(async () => console.log(await (await fetch("/version")).text()), 1000);`;
+  const worker = `importScripts("version.js"); oninstall = () => { ${onInstall} }; onactivate = () => clients.claim();
+    onfetch = (event) => event.respondWith(new Response(version));`;
+  const app = `import { defineApp } from "seedquake/app";
+    export default defineApp({ roles: { tab: { page: "./page.js", tabs: 2 } }, operate: () => 0 });`;
+  const files = {
+    "public/sw.js": worker,
+    "public/version.js": 'var version = "new";',
+    ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
+    ...{ "old/public/sw.js": worker, "old/public/version.js": 'var version = "old";' },
+  };
+  const all = [{ upgrade: "all", at: "2500ms" }, ...faults];
+  return runPage({ page, files, role: { tabs: 2 }, faults: all, forMs: 20_000, scenario: { old: "./old/test.app.js" } });
+}
+
+test("in an upgrade, the old worker serves the new pages until all have closed", async () => {
+  const { timed } = await upgrade("", [{ close: "profile1", at: "15s", for: "1s" }]);
+  const seen = timed("tab1").map((line) => line.split(" "));
+  expect(seen.filter(([ms]) => Number(ms) < 15_000).length).toBeGreaterThan(10);
+  for (const [ms, version] of seen) expect(version, ms).toBe(Number(ms) < 15_000 ? "old" : "new");
+  expect(seen.at(-1)![1]).toBe("new");
+});
+
+test("with skipWaiting, the new worker takes over", async () => {
+  expect((await upgrade("skipWaiting()", [])).lines("tab2").join(" ")).toMatch(/^(old )+(new ?)+$/);
+});
+
+test("it handles the requests of a dedicated worker", async () => {
+  const page = 'container.oncontrollerchange = () => new Worker("/own.js");';
+  const worker =
+    "onactivate = () => clients.claim(); onfetch = (event) => event.respondWith(clients.get(event.clientId).then(({ type }) => new Response(type)));";
+  const files = { "public/own.js": 'fetch("/any").then((response) => response.text()).then(console.log);' };
+  expect((await run(page, worker, { files })).lines("tab")).toEqual(["worker"]);
+});
+
+test("a full disk makes a write to a cache fail", async () => {
+  const page =
+    'const cache = await caches.open("c"); setTimeout(() => cache.put("/a", new Response("a")).catch(({ name }) => console.log(name)), 1500);';
+  const { lines } = await runPage({ page, faults: [{ "full-disk": "tab", at: "1s", for: "1s" }] });
+  expect(lines("tab")).toEqual(["QuotaExceededError"]);
+});
+
+test("a run that needs push has no verdict", async () => {
+  const result = await run("(await container.ready).pushManager.subscribe();", "");
+  expect(result.run.unknown).toContain("the page needs registration.pushManager");
+});
