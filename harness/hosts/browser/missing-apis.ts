@@ -32,7 +32,7 @@ function sentenceFor(api: string, line?: string): string {
 
 /** The APIs that store or send data, and that all current browsers have. Without one, a page runs a fallback that none of its users runs. */
 const dataApis: ReadonlySet<string> = new Set([
-  ...["navigator.serviceWorker", "caches", "cookieStore"],
+  ...["cookieStore"],
   ...["RTCPeerConnection", "RTCDataChannel", "WebTransport"],
 ]);
 

@@ -18,6 +18,7 @@ import { withLongOutages } from "../strategies/long-outage.ts";
 import { mixture } from "../strategies/mixture.ts";
 import { withQuietPhases } from "../strategies/quiet-phase.ts";
 import { crowds } from "../strategies/swarm.ts";
+import { strikeServiceWorkers } from "./service-workers.ts";
 
 type AimedItem = FaultItem & { readonly when: Extract<FaultItem["when"], { moment: unknown }> };
 type Fact = (typeof pageMoments)[number];
@@ -53,7 +54,8 @@ export function planPages(context: PlanContext): Transform | undefined {
     const calm = keepItems(context, plan, chance.between(0, 3), chance);
     return withFaults(calm, [...calm.faults, ...strikes]);
   };
-  return withQuietPhases(context, withLongOutages(context, usual));
+  const withWorkers: Transform = (plan, chance, seed) => strikeServiceWorkers(context, usual(plan, chance, seed), seed);
+  return withQuietPhases(context, withLongOutages(context, withWorkers));
 }
 
 /** Keeps so many of the plan's tolerated items, and in half of the runs makes them frequent. */

@@ -77,7 +77,7 @@ export interface PageEvent {
   readonly stores?: readonly string[];
   /** What a commit has written or deleted, or what a broadcast says. */
   readonly contents?: readonly Content[];
-  /** The channel or the lock. */
+  /** The channel, the lock, the type of a service worker's event, or the tab that gets its response. */
   readonly subject?: string;
   /** For a broadcast: the other tabs that had such a channel open. */
   readonly sentTo?: readonly NodeId[];

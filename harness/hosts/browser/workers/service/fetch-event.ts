@@ -88,7 +88,7 @@ class Attempt {
     const result = isUsable ? { head: headOf(response), body: this.pass(scope, response) } : "error";
     const what = (): string => (result === "error" ? "a network error" : `the status ${result.head.status}`);
     const text = (): string => `responds to ${call.method} ${call.url.pathname} from ${this.client.load.id} with ${what()}`;
-    scope.load.state("service-worker-response", () => ({ text: text() }));
+    scope.load.state("service-worker-response", () => ({ text: text(), subject: this.client.load.id }));
     this.settle(result);
     return isUsable;
   }

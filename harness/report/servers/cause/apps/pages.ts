@@ -51,6 +51,22 @@ const withoutRepeats = (facts: readonly TabFact[]): TabFact[] => [
   ...new Map(facts.map((fact) => [`${fact.node} ${fact.page.text}`, fact])).values(),
 ];
 
+/** What service workers did with the edits that the story shows, what each got last before it was killed, and their other events. */
+function serviceSteps(facts: readonly TabFact[], requests: readonly TraceRecord[]): TabFact[] {
+  const events = named(facts, "service-worker-event");
+  const kills = named(facts, "worker-end").filter(({ data }) => Object(data).how === "kill");
+  const responseTo = ({ n, atUs, node }: TraceRecord): TabFact[] =>
+    named(facts, "service-worker-response")
+      .filter((one) => one.n > n && one.atUs - atUs <= nearUs && one.page.subject === node)
+      .slice(0, 1);
+  return [
+    ...named(facts, "controller-change").slice(-1),
+    ...events.filter(({ page }) => page.subject === "sync").slice(-2),
+    ...requests.flatMap(responseTo),
+    ...kills.flatMap((kill) => lastBefore(events, kill)),
+  ];
+}
+
 /** The facts that are worth showing, the most important first. */
 function rankFacts(
   { trace, violation }: TracedRun,
@@ -80,11 +96,13 @@ function rankFacts(
     withoutRepeats(named(facts, "uncaught-error")).slice(0, 2),
     named(facts, "storage-loss"),
     named(facts, "worker-pause", "worker-end").filter(({ data }) => Object(data).how !== "orphan"),
+    withoutRepeats(named(facts, "service-worker-failure")),
     withoutRepeats(named(facts, "storage-abort")),
     named(ofItem, "storage-commit"),
     beforeStops,
     ofEdits,
     loads,
+    serviceSteps(facts, requests),
     [...named(facts, "channel-miss").filter(isDuring), ...posts.filter(({ page }) => page.missedBy!.length > 0)].slice(-2),
     withoutRepeats(named(facts, "lock-grant").filter((fact) => isDuring(fact) || operations.length === 0)).slice(-3),
     named(facts, "page-visibility", "page-network"),
