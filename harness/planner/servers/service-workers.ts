@@ -36,7 +36,7 @@ export function strikeServiceWorkers({ scenario, counts, source }: PlanContext, 
   const add = ({ id, fault }: FaultItem, rest: Omit<PlannedFault, "id" | "fault">): void =>
     void added.push({ id: `${id}.${firstNumber + added.length}`, fault, ...rest });
   const after = (name: PageFact, fromUs: number, nth: number) =>
-    ({ atUs: 0, moment: { place: "after", what: "fact", name, fromUs, nth } }) as const;
+    ({ atUs: 0, moment: { place: "when", what: "fact", name, fromUs, nth } }) as const;
   const kill = (name: PageFact, fromUs: number): void => {
     if (killItem === undefined) return;
     const params = { ...source.params(chance.next, killItem.id), select: "service-worker" };
