@@ -210,7 +210,7 @@ describe("errors", () => {
     ["new SpeechSynthesisUtterance()", "SpeechSynthesisUtterance"],
     ["new self.AudioContext()", "AudioContext"],
     ["const { DOMParser: X } = globalThis; new X()", "DOMParser"],
-    ['navigator.serviceWorker\n.register("w.js")', "navigator.serviceWorker"],
+    ['navigator.clipboard\n.writeText("w")', "navigator.clipboard"],
     ['setTimeout(() => document.body.append("x"), 500)', "document.body"],
     ['try { new AudioContext(); } catch (cause) { throw new Error("no engine", { cause }); }', "AudioContext"],
   ])("give no verdict for %s", async (page, api) => {
