@@ -23,6 +23,8 @@ it.each([
   ["tinybase", "local"],
   ["signaldb", "tabs"],
   ["triplit", "tabs"],
+  ["workbox", "default"],
+  ["workbox", "planted"],
 ])(
   "finds a bug in %s, with %s",
   (library, scenario) => {
@@ -33,7 +35,7 @@ it.each([
   3_600_000,
 );
 
-it.each(["yjs", "pouchdb", "replicache", "automerge"])("passes the first seeds of %s", (library) => {
+it.each(["yjs", "pouchdb", "replicache", "automerge", "workbox"])("passes the first seeds of %s", (library) => {
   const { status, out, err } = run(library, "tabs", "--runs", process.env["SEEDQUAKE_SEEDS"] ?? "3");
   expect(status, out + err).toBe(0);
 }, 3_600_000);

@@ -50,6 +50,8 @@ export function strikeServiceWorkers({ scenario, counts, source }: PlanContext, 
     add(offlineItem, { atUs, forUs: backUs - atUs, params });
     if (chance.odds(70)) kill(step, backUs);
     else add(offlineItem, { ...after("service-worker-event", backUs, 1), forUs: relapseUs, params });
-  } else for (let left = chance.between(killsPerRun.min, killsPerRun.max); left > 0; left--) kill(step, chance.between(0, plan.healAtUs));
+  } else
+    for (let left = chance.between(killsPerRun.min, killsPerRun.max); left > 0; left--)
+      kill(step, chance.between(0, plan.healAtUs));
   return withFaults(plan, [...plan.faults, ...added]);
 }

@@ -55,8 +55,9 @@ export class StoredCache {
     return this.entries.length < length;
   }
 
+  /** As in Chromium, a URL has one entry, whatever its Vary header. */
   put(entry: Entry): void {
-    this.delete(entry.request, {});
+    this.delete(entry.request, { ignoreVary: true });
     this.entries = [...this.entries, entry];
   }
 }

@@ -1,6 +1,6 @@
 /** The Cache API, for pages and for all workers. A call takes effect in a later task, and its promise is settled in a further one. */
 
-import { cloneContent } from "../../../sim/model/contents.ts";
+import { type Content, textContent } from "../../../sim/model/contents.ts";
 import type { PageFetch } from "../network/fetch.ts";
 import { createWholeResponse, headOf } from "../network/response.ts";
 import type { PageLoad } from "../page-load.ts";
@@ -8,8 +8,8 @@ import { type CachedRequest, type Entry, matches, OriginCaches, type QueryOption
 
 type Options = QueryOptions | null | undefined;
 
-/** How much of a body a report shows, in bytes. */
-const shownBytes = 2_000;
+/** A deletion has no body. */
+type Change = Pick<Entry, "request" | "body">;
 
 /** The caches as one page or worker reaches them. */
 class Access {
@@ -42,13 +42,17 @@ class Access {
     return entry && createWholeResponse(this.load, entry.head, entry.body);
   }
 
-  /** `line`: that of the call. */
-  stateChange(cache: string, line: string | undefined, text: () => string, entries: readonly Entry[] = []): void {
+  /** `line`: that of the call. `changes`: none if the whole cache is deleted. */
+  stateChange(cache: string, line: string | undefined, text: () => string, changes: readonly Change[]): void {
+    const contentOf = ({ request, body }: Change): Content => ({
+      ...textContent(body === undefined ? "" : new TextDecoder().decode(body)),
+      place: [`cache ${cache}`, this.nameOf(request)],
+    });
     this.load.state("storage-commit", () => ({
       text: `${text()} the cache ${JSON.stringify(cache)}`,
       line,
       stores: [`cache ${cache}`],
-      contents: entries.map(({ body }) => cloneContent(new TextDecoder().decode(body?.subarray(0, shownBytes)))),
+      contents: changes.length === 0 ? [{ text: "", place: [`cache ${cache}`] }] : changes.map(contentOf),
     }));
   }
 
@@ -116,7 +120,7 @@ class Cache {
     const [request, line] = [access.requestOf(input), access.load.sourceLine()];
     return access.perform(() => {
       const wasThere = stored.delete(request, options ?? {});
-      if (wasThere) access.stateChange(stored.name, line, () => `deletes ${access.nameOf(request)} from`);
+      if (wasThere) access.stateChange(stored.name, line, () => `deletes ${access.nameOf(request)} from`, [{ request, body: undefined }]);
       return wasThere;
     });
   }
@@ -182,7 +186,7 @@ class CacheStorage {
     const line = access.load.sourceLine();
     return access.perform(() => {
       const wasThere = access.byName.delete(name);
-      if (wasThere) access.stateChange(name, line, () => "deletes");
+      if (wasThere) access.stateChange(name, line, () => "deletes", []);
       return wasThere;
     });
   }

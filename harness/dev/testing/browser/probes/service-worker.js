@@ -76,7 +76,7 @@ const commands = {
   state: () => [serviceWorker.state, registration.active === serviceWorker, typeof document, typeof Worker, typeof localStorage],
   clients: async () => (await clients.matchAll()).length,
   broadcast: async () => (await clients.matchAll()).forEach((client) => void client.postMessage("to all")),
-  lock: () => new Promise((resolve) => navigator.locks.request(key, () => (resolve(), forever))),
+  lock: () => new Promise((resolve) => navigator.locks.request(key, () => resolve() ?? forever)),
   hold: (event) => event.waitUntil(new Promise((resolve) => (release = resolve))),
   release: () => release(),
   "late-wait": (event) => wait(20).then(() => event.waitUntil(wait(1))),

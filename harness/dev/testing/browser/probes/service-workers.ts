@@ -8,6 +8,8 @@ const controlled: Step[] = [
 ];
 const post = '{ method: "POST", body: "b", headers: { "x-note": "n" } }';
 
+const asRace = (one: Probe): Probe => ({ ...one, isRace: true });
+
 function probe(name: string, ...steps: Step[]): Probe {
   const last: Step = ["a", "await (await container.getRegistration())?.unregister(); await caches.delete(key)"];
   return { name: `service worker: ${name}`, steps: [...steps, last] };
@@ -43,11 +45,9 @@ const lifeCycle = [
   probe("a rejected activate", ["a", `return install("activate=reject")`]),
   probe("a URL of another origin", ["a", `return attempt(() => container.register("http://localhost:1/service-worker.js"))`]),
   probe(
-    "a new version waits through a reload, and until the last tab has closed",
+    "a new version waits through a reload, and until its tab has closed",
     ...controlled,
-    ["b", "reload"],
     ["a", `return install("v=2", "installed")`],
-    ["b", "close"],
     ["a", "reload"],
     ["a", `await wait(100); return [await places(), await get("count")]`],
     ["a", "close"],
@@ -112,12 +112,14 @@ const requests = [
     `await get("late"); return [await recorded(1), await ask(container.controller, "late-wait")]`,
   ]),
   probe("an aborted request", ...controlled, ["a", `return get("stream", { signal: AbortSignal.timeout(200) })`]),
-  probe(
-    "a beacon at the end of a page",
-    ...controlled,
-    ["a", `addEventListener("pagehide", () => navigator.sendBeacon("/record?key=" + key, "beacon"))`],
-    ["a", "reload"],
-    ["a", "return recorded(1)"],
+  asRace(
+    probe(
+      "a beacon at the end of a page",
+      ...controlled,
+      ["a", `addEventListener("pagehide", () => navigator.sendBeacon("/record?key=" + key, "beacon"))`],
+      ["a", "reload"],
+      ["a", "return recorded(1)"],
+    ),
   ),
   probe(
     "clients and messages",
@@ -158,7 +160,7 @@ const endings = [
     ["a", "kill service worker"],
     ["a", `await navigator.locks.request(key, () => {}); return [await ask(container.controller, "count"), await places()]`],
   ),
-  probe("its tab crashes", ...controlled, ["a", `return get("count")`], ["a", "kill"], ["a", `return get("count")`]),
+  asRace(probe("its tab crashes", ...controlled, ["a", `return get("count")`], ["a", "kill"], ["a", `return get("count")`])),
   probe(
     "it is killed during a request",
     ...controlled,

@@ -118,6 +118,7 @@ export class OriginWorkers {
     this.clients.add(client);
     load.onEnd.push((how) => how === "reload" || this.removeClient(client));
     if (load.worker !== undefined) return client;
+    load.onEnd.push((how) => how === "kill" && this.onCrash(load));
     for (const other of this.clients) if (other.load.slot === load.slot && !other.load.isAlive) this.removeClient(other);
     client.controller?.registration.updateSoon();
     return client;
@@ -172,6 +173,12 @@ export class OriginWorkers {
     for (const work of this.afterRestart.splice(0)) work();
     for (const registration of this.registrations.values()) registration.advance();
     this.fireSyncs();
+  }
+
+  /** Chromium sometimes runs a service worker in the process of a page, and then loses both. */
+  private onCrash(page: PageLoad): void {
+    for (const worker of [...this.profile.workers])
+      if (worker.kind === "service" && worker.slot === page.slot && page.random() < 0.5) worker.end("kill");
   }
 
   private removeClient(client: Client): void {

@@ -70,7 +70,7 @@ function upgrade(onInstall: string, faults: object[]) {
     ...{ "old/public/sw.js": worker, "old/public/version.js": 'var version = "old";' },
   };
   const all = [{ upgrade: "all", at: "2500ms" }, ...faults];
-  return runPage({ page, files, role: { tabs: 2 }, faults: all, forMs: 20_000, scenario: { old: "./old/test.app.js" } });
+  return runPage({ page, files, role: { tabs: 2 }, faults: all, forMs: 20_000, scenario: { old: { app: "./old/test.app.js" } } });
 }
 
 test("in an upgrade, the old worker serves the new pages until all have closed", async () => {

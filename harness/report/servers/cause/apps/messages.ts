@@ -14,6 +14,7 @@ import { emptyReadText, fateOf, messageText, sightingText } from "../../../cause
 import { callerOfSharedWrite, placeText } from "../../../words/events.ts";
 import { ms, visible } from "../../../words/text.ts";
 import { connectionOf, editRequests } from "./owners.ts";
+import { actorOf, isTabFact } from "./pages.ts";
 
 const max = { sightings: 9, ofEdits: 4, next: 4, lost: 2 } as const;
 /** Messages this close in time may have to do with each other, in µs. */
@@ -42,7 +43,7 @@ const isBecauseOf = ({ kind, record }: Carrier, n: number): boolean =>
 /** An arrival whose send is shown does not repeat the contents. A change of state names the message that made it. */
 function sightingDraft(sighting: Sighting, { value, carriers }: Trail, shown: readonly Sighting[]): Draft {
   const { how, carrier, record, node } = sighting;
-  const draft = { record, carrier, who: node, text: sightingText(sighting, value) };
+  const draft = { record, carrier, who: isTabFact(record) ? actorOf(record) : node, text: sightingText(sighting, value) };
   if (carrier.kind === "state") {
     const input = carriers.findLast(({ arrivals }) => arrivals.some(({ n }) => n === record.n || n === record.follows));
     return input === undefined ? draft : { ...draft, text: `${draft.text}, after ${messageText(input)} from ${input.node}` };

@@ -122,7 +122,7 @@ function factStep(fact: TabFact, savesItem: boolean): CauseStep {
   const { line, caller, missedBy = [] } = page;
   const missed = missedBy.length === 0 ? "" : `; ${missedBy.join(" and ")} ${missedBy.length === 1 ? "is" : "are"} not listening`;
   const text = cut(visible(page.text).replace(longHash, "$1~"), name === "storage-loss" ? 2 * max.length : max.length);
-  const step = { n, atUs, who: node, changes: [], weight: "fact" } as const;
+  const step = { n, atUs, who: node, changes: [], weight: Object(fact.data).how === "kill" ? "fault" : "fact" } as const;
   if (line === undefined) return { ...step, text: `${text}${missed}` };
   const isMarked = savesItem || name === "storage-abort" || name === "uncaught-error";
   return {
@@ -186,7 +186,10 @@ export function withPageSteps(
     typeof item === "string" && [page, ...(page.contents ?? [])].some(({ text }) => text.includes(item));
   const saving = named(facts, "storage-commit").find(hasItem);
   const factSteps = ranked.map((fact) => factStep(fact, fact === saving));
-  return [...reworded, ...ends.map((end) => endStep(trace, facts, end)), ...factSteps];
+  // The step of a killed worker says all that its fault does.
+  const killsUs = named(ranked, "worker-end").map(({ atUs }) => atUs);
+  const isWorkerKill = ({ n, atUs }: CauseStep): boolean => Object(trace[n - 1]).fault === "kill" && killsUs.includes(atUs);
+  return [...reworded.filter((step) => !isWorkerKill(step)), ...ends.map((end) => endStep(trace, facts, end)), ...factSteps];
 }
 
 /** Says which of the tabs that act in these steps share a profile. Undefined if none do. */
