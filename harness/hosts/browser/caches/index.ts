@@ -120,7 +120,8 @@ class Cache {
     const [request, line] = [access.requestOf(input), access.load.sourceLine()];
     return access.perform(() => {
       const wasThere = stored.delete(request, options ?? {});
-      if (wasThere) access.stateChange(stored.name, line, () => `deletes ${access.nameOf(request)} from`, [{ request, body: undefined }]);
+      if (wasThere)
+        access.stateChange(stored.name, line, () => `deletes ${access.nameOf(request)} from`, [{ request, body: undefined }]);
       return wasThere;
     });
   }
