@@ -31,10 +31,7 @@ function sentenceFor(api: string, line?: string): string {
 }
 
 /** The APIs that store or send data, and that all current browsers have. Without one, a page runs a fallback that none of its users runs. */
-const dataApis: ReadonlySet<string> = new Set([
-  ...["cookieStore"],
-  ...["RTCPeerConnection", "RTCDataChannel", "WebTransport"],
-]);
+const dataApis: ReadonlySet<string> = new Set(["cookieStore", ...["RTCPeerConnection", "RTCDataChannel", "WebTransport"]]);
 
 const fullName = (owner: string, name: string): string => (owner === "window" ? name : `${owner}.${name}`);
 
