@@ -2,7 +2,7 @@
 
 import { eventClass } from "../../../nodejs/events.ts";
 import { dispatch } from "../../apis/events.ts";
-import type { WorkerScope } from "../scope.ts";
+import type { WorkerScope } from "../load.ts";
 
 type Init = Readonly<Record<string, unknown>>;
 

@@ -10,7 +10,7 @@ import type { Call } from "../../network/call.ts";
 import type { Send } from "../../network/fetch.ts";
 import { createResponse, headOf, type ResponseHead, takeWholeBody } from "../../network/response.ts";
 import { redirectOf } from "../../network/transfer.ts";
-import type { WorkerScope } from "../scope.ts";
+import type { WorkerScope } from "../load.ts";
 import { responseTo, serviceEvents } from "./events.ts";
 import { fetchOf } from "./globals.ts";
 import type { Client } from "./origin.ts";

@@ -2,9 +2,10 @@
 
 import { type Message, pack, unpack } from "../../apis/ports.ts";
 import type { PageFetch } from "../../network/fetch.ts";
-import type { WorkerScope } from "../scope.ts";
+import type { WorkerScope } from "../load.ts";
 import { serviceEvents } from "./events.ts";
-import { Client as KnownClient } from "./origin.ts";
+import { Client as KnownClient, type OriginWorkers } from "./origin.ts";
+import type { Registration } from "./registration.ts";
 import type { ServiceVersion } from "./version.ts";
 import { View } from "./view.ts";
 
@@ -61,10 +62,12 @@ function describeClient(client: KnownClient, version: ServiceVersion, { missing 
 }
 
 class Clients {
+  readonly #registration: Registration;
   readonly #version: ServiceVersion;
   readonly #scope: WorkerScope;
 
-  constructor(version: ServiceVersion, scope: WorkerScope) {
+  constructor(registration: Registration, version: ServiceVersion, scope: WorkerScope) {
+    this.#registration = registration;
     this.#version = version;
     this.#scope = scope;
   }
@@ -83,15 +86,16 @@ class Clients {
 
   async claim(): Promise<void> {
     const version = this.#version;
-    const { registration } = version;
+    const registration = this.#registration;
+    const { view } = running.get(this.#scope)!;
     if (registration.active !== version) throw new DOMException("Only the active worker can claim clients.", "InvalidStateError");
-    for (const client of registration.origin.clients) {
+    for (const client of view.origin.clients) {
       const { controller, load } = client;
-      if (controller === version || registration.origin.match(load.url) !== registration) continue;
+      if (controller === version || view.origin.match(load.url) !== registration) continue;
       client.setController(version);
       controller?.registration.advance();
     }
-    await running.get(this.#scope)!.view.reply(undefined);
+    await view.reply(undefined);
   }
 
   openWindow(): Promise<never> {
@@ -101,9 +105,10 @@ class Clients {
   /** The latest page comes first, as the one that had the focus last. */
   #find(isWanted: (client: KnownClient) => boolean): Promise<Client[]> {
     const [version, scope] = [this.#version, this.#scope];
-    const found = [...version.registration.origin.clients].filter((client) => client.load.isAlive && isWanted(client));
+    const { view } = running.get(scope)!;
+    const found = [...view.origin.clients].filter((client) => client.load.isAlive && isWanted(client));
     const pages = found.filter(({ load }) => load.worker === undefined).reverse();
-    return running.get(scope)!.view.reply([...new Set([...pages, ...found])].map((one) => describeClient(one, version, scope)));
+    return view.reply([...new Set([...pages, ...found])].map((one) => describeClient(one, version, scope)));
   }
 }
 
@@ -120,16 +125,19 @@ export function postToWorker(from: KnownClient | ServiceVersion, to: ServiceVers
   });
 }
 
-export function serviceGlobals(version: ServiceVersion, scope: WorkerScope): Record<string, unknown> {
-  const { registration } = version;
-  const { origin } = registration;
+export function serviceGlobals(
+  origin: OriginWorkers,
+  registration: Registration,
+  version: ServiceVersion,
+  scope: WorkerScope,
+): Record<string, unknown> {
   const view = new View(origin, scope.load, scope.missing, (to, message) => postToWorker(version, to, message));
   running.set(scope, { view, fetch: Reflect.get(scope.global, "fetch") as PageFetch });
   return {
     ...{ ...serviceEvents, Client, WindowClient, Clients },
     registration: view.registrationOf(registration),
     serviceWorker: view.workerOf(version),
-    clients: new Clients(version, scope),
+    clients: new Clients(registration, version, scope),
     skipWaiting(): Promise<void> {
       version.skipsWaiting = true;
       origin.later(() => registration.advance());

@@ -19,7 +19,11 @@ export interface ServiceAccess {
 export function joinServiceWorkers(load: PageLoad, missing: MissingApis): ServiceAccess {
   if (load.worker?.kind === "service")
     return { globals: viewClasses, intercept: (call, send) => send(call, 0), container: undefined };
-  const origin = load.profile.shared(load.url.origin, OriginWorkers, () => new OriginWorkers(load, serviceGlobals));
+  const origin: OriginWorkers = load.profile.shared(
+    load.url.origin,
+    OriginWorkers,
+    () => new OriginWorkers(load, (...args) => serviceGlobals(origin, ...args)),
+  );
   const client = origin.addClient(load);
   const intercept: Interceptor = (call, send) =>
     client.controller?.handlesFetch === true ? fetchThroughWorker(client, call, send) : send(call, 0);

@@ -6,15 +6,22 @@
  */
 
 import { createHash } from "node:crypto";
+import type { Message } from "../../apis/ports.ts";
 import type { BrowserRun } from "../../browser-run.ts";
 import type { PageLoad } from "../../page-load.ts";
 import type { Profile } from "../../profile.ts";
-import type { WorkerScope } from "../scope.ts";
+import type { WorkerScope } from "../load.ts";
 import { findScript, type WorkerScript } from "../scripts.ts";
-import type { PageLink } from "./container.ts";
-import { Registration, type Settle } from "./registration.ts";
+import { type Observer, Registration, type Settle } from "./registration.ts";
 import type { ScriptChoice, ServiceVersion } from "./version.ts";
-import type { View } from "./view.ts";
+
+/** The `navigator.serviceWorker` of a page, as the browser reaches it. */
+interface PageLink {
+  readonly container: EventTarget;
+  onController(): void;
+  checkReady(): void;
+  onMessage(from: ServiceVersion, message: Message): void;
+}
 
 /** A page, or a dedicated or shared worker. */
 export class Client {
@@ -57,10 +64,10 @@ export class OriginWorkers {
   readonly registrations = new Map<string, Registration>();
   /** Oldest first. A page that is being reloaded stays here until its successor has loaded. */
   readonly clients = new Set<Client>();
-  readonly views = new Set<View>();
+  readonly views = new Set<Observer>();
   /** What waits for a browser that has crashed to start again. */
   readonly afterRestart: (() => void)[] = [];
-  readonly globalsOf: (version: ServiceVersion, scope: WorkerScope) => Record<string, unknown>;
+  readonly globalsOf: (registration: Registration, version: ServiceVersion, scope: WorkerScope) => Record<string, unknown>;
   private lastPage: PageLoad;
   private count = 0;
   /** By scope. The first one is running. */

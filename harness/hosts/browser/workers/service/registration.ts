@@ -9,31 +9,49 @@
  */
 
 import { notice } from "../../../nodejs/diagnostics/notices.ts";
+import type { WorkerScope } from "../load.ts";
 import type { WorkerScript } from "../scripts.ts";
 import { serviceEvents } from "./events.ts";
-import type { OriginWorkers } from "./origin.ts";
 import { BackgroundSync } from "./sync.ts";
-import { type ScriptChoice, ServiceVersion } from "./version.ts";
+import { type Browser, type ScriptChoice, ServiceVersion } from "./version.ts";
 
 export type Place = "installing" | "waiting" | "active";
 
 /** Gets the message of a TypeError, or nothing after a success. */
 export type Settle = (error?: string) => void;
 
+/** A page or worker that is told of each change. */
+export interface Observer {
+  onState(version: ServiceVersion): void;
+  onPlace(registration: Registration, place: Place): void;
+  onUpdateFound(registration: Registration): void;
+}
+
+/** What a registration needs from `OriginWorkers`. */
+interface Registry extends Browser {
+  readonly views: Iterable<Observer>;
+  readonly registrations: Map<string, Registration>;
+  readonly clients: Iterable<{ checkReady(): void }>;
+  readonly afterRestart: (() => void)[];
+  clientsOf(registration: Registration): { setController(version: ServiceVersion): void }[];
+  update(registration: Registration, settle: Settle): void;
+  globalsOf(registration: Registration, version: ServiceVersion, scope: WorkerScope): Record<string, unknown>;
+}
+
 /** Chromium looks for a new script about this long after a page has loaded, in ms. */
 const updateDelayMs = 1_000;
 
 export class Registration {
-  readonly origin: OriginWorkers;
+  readonly origin: Registry;
   /** It applies to the URLs that begin with this. */
   readonly scope: string;
-  readonly sync = new BackgroundSync(this);
+  readonly sync: BackgroundSync = new BackgroundSync(this);
   installing: ServiceVersion | undefined;
   waiting: ServiceVersion | undefined;
   active: ServiceVersion | undefined;
   private isUpdateDue = false;
 
-  constructor(origin: OriginWorkers, scope: string) {
+  constructor(origin: Registry, scope: string) {
     this.origin = origin;
     this.scope = scope;
   }
@@ -44,6 +62,10 @@ export class Registration {
 
   get isRegistered(): boolean {
     return this.origin.registrations.get(this.scope) === this;
+  }
+
+  globalsOf(version: ServiceVersion, scope: WorkerScope): Record<string, unknown> {
+    return this.origin.globalsOf(this, version, scope);
   }
 
   /** Installs the script unless it is that of the newest version. `finish` lets the next job of this scope begin. */

@@ -4,8 +4,7 @@
  */
 
 import { serviceEvents } from "./events.ts";
-import type { Registration } from "./registration.ts";
-import type { Outcome } from "./version.ts";
+import type { Browser, Outcome, ServiceVersion } from "./version.ts";
 
 const minuteMs = 60_000;
 const retryDelaysMs = [5 * minuteMs, 15 * minuteMs];
@@ -19,11 +18,17 @@ interface Tag {
   dueUs: number;
 }
 
+interface SyncOwner {
+  readonly origin: Browser;
+  readonly active: ServiceVersion | undefined;
+  readonly isRegistered: boolean;
+}
+
 export class BackgroundSync {
   readonly tags = new Map<string, Tag>();
-  private readonly registration: Registration;
+  private readonly registration: SyncOwner;
 
-  constructor(registration: Registration) {
+  constructor(registration: SyncOwner) {
     this.registration = registration;
   }
 

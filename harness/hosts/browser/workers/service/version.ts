@@ -7,11 +7,11 @@
 
 import { shortened } from "../../../../text/data.ts";
 import { hasListener } from "../../apis/events.ts";
-import type { WorkerScope } from "../scope.ts";
+import type { PageLoad } from "../../page-load.ts";
+import type { WorkerScope } from "../load.ts";
 import type { WorkerScript } from "../scripts.ts";
 import { WorkerThread } from "../thread.ts";
 import { dispatchExtendable, type Rejection } from "./events.ts";
-import type { Registration } from "./registration.ts";
 
 export type WorkerState = "parsed" | "installing" | "installed" | "activating" | "activated" | "redundant";
 export type Outcome = "fulfilled" | "rejected" | "interrupted";
@@ -38,6 +38,21 @@ export interface Delivery {
   onEnd?(outcome: Outcome): void;
 }
 
+/** What a version and its syncs need from the browser: see `OriginWorkers`. */
+export interface Browser extends Pick<PageLoad, "run" | "profile" | "nowUs" | "isOnline" | "hopMs"> {
+  readonly host: PageLoad;
+  readonly views: Iterable<{ onState(version: ServiceVersion): void }>;
+  later(work: () => void, delayMs?: number): void;
+}
+
+/** The registration of a version. */
+export interface Owner {
+  readonly origin: Browser;
+  globalsOf(version: ServiceVersion, scope: WorkerScope): Record<string, unknown>;
+  advance(): void;
+  updateSoon(): void;
+}
+
 const idleMs = 30_000;
 /** Chromium stops a worker one of whose events takes this long. */
 const maxEventMs = 300_000;
@@ -51,7 +66,7 @@ function describeReason(reason: unknown): string {
 }
 
 export class ServiceVersion {
-  readonly registration: Registration;
+  readonly registration: Owner;
   readonly choice: ScriptChoice;
   readonly script: WorkerScript;
   state: WorkerState = "parsed";
@@ -67,7 +82,7 @@ export class ServiceVersion {
   private activity = 0;
   private readonly afterActivation: (() => void)[] = [];
 
-  constructor(registration: Registration, choice: ScriptChoice, script: WorkerScript) {
+  constructor(registration: Owner, choice: ScriptChoice, script: WorkerScript) {
     this.registration = registration;
     this.choice = choice;
     this.script = script;
@@ -178,7 +193,7 @@ export class ServiceVersion {
       name: "",
       script: this.script,
       events: ["install", "activate", "fetch", "message", "messageerror", "sync"],
-      globals: (scope) => origin.globalsOf(this, scope),
+      globals: (scope) => this.registration.globalsOf(this, scope),
       onEvaluated: (failure) => failure && thread.end("failure"),
     });
     thread.onEnd.push(() => {

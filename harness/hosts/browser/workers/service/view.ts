@@ -39,7 +39,7 @@ class SyncManager {
     const { view, registration } = sources.get(this)!;
     if (registration.active === undefined)
       throw new DOMException("Registration failed - no active Service Worker", "InvalidStateError");
-    const hasPage = registration.origin.pages.length > 0;
+    const hasPage = view.origin.pages.length > 0;
     if (hasPage) registration.sync.register(String(tag));
     await view.reply(undefined);
     if (!hasPage) throw new DOMException("Attempted to register a sync event without a window.", "InvalidAccessError");
@@ -71,15 +71,15 @@ class ServiceWorkerRegistration extends PageTarget {
     if (registration.newest === undefined || isOwn)
       throw new DOMException("Failed to update a ServiceWorker", "InvalidStateError");
     const error = await new Promise<string | undefined>((resolve) =>
-      registration.origin.update(registration, (why) => view.post(() => resolve(why))),
+      view.origin.update(registration, (why) => view.post(() => resolve(why))),
     );
     if (error !== undefined) throw jobError("update", this.scope, error);
     return this;
   }
 
   unregister(): Promise<boolean> {
-    const { view, registration } = sources.get(this)!;
-    return new Promise((resolve) => registration.origin.unregister(this.scope, (result) => view.post(() => resolve(result))));
+    const { view } = sources.get(this)!;
+    return new Promise((resolve) => view.origin.unregister(this.scope, (result) => view.post(() => resolve(result))));
   }
 }
 defineHandlers(ServiceWorkerRegistration, ["updatefound"]);
@@ -87,6 +87,7 @@ defineHandlers(ServiceWorkerRegistration, ["updatefound"]);
 export const viewClasses = { ServiceWorker, ServiceWorkerRegistration, SyncManager };
 
 export class View {
+  readonly origin: OriginWorkers;
   readonly load: PageLoad;
   private readonly missing: MissingApis;
   private readonly send: (to: ServiceVersion, message: Message) => void;
@@ -95,6 +96,7 @@ export class View {
 
   /** `send`: posts a message from this scope to a service worker. */
   constructor(origin: OriginWorkers, load: PageLoad, missing: MissingApis, send: View["send"]) {
+    this.origin = origin;
     this.load = load;
     this.missing = missing;
     this.send = send;
