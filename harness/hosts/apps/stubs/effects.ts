@@ -55,6 +55,23 @@ export function fieldsOf(contentType: string, body: string): object {
 
 const numberIn = (text: string): number | undefined => (/^-?(?:0|[1-9]\d{0,14})$/.test(text) ? Number(text) : undefined);
 
+const namedSegment = /^:(\w+)$/;
+
+/** A route such as "POST /orders/:order" with a star for each named segment. */
+export function withStars(route: string): string {
+  return route
+    .split("/")
+    .map((segment) => segment.replace(namedSegment, "*"))
+    .join("/");
+}
+
+/** The fields that a route names in a request that matches it: `{ order: 7 }` for "POST /orders/:order" and "POST /orders/7". */
+export function fieldsInPath(route: string, request: string): object {
+  const texts = request.split("/").map((text) => orElse(() => decodeURIComponent(text), text));
+  const names = route.split("/").map((segment) => namedSegment.exec(segment)?.[1]);
+  return Object.fromEntries(names.flatMap((name, i) => (name === undefined ? [] : [[name, numberIn(texts[i]!) ?? texts[i]]])));
+}
+
 export class Effects {
   private readonly host: EffectHost;
   /** By host name and key. */

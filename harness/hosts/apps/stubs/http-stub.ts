@@ -6,12 +6,14 @@ import type { AppProcess } from "../../nodejs/app-process.ts";
 import { noteInvented } from "../../nodejs/diagnostics/invented.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import type { Service, Site } from "../../simulated-databases/service.ts";
-import { Effects, fieldsOf } from "./effects.ts";
+import { Effects, fieldsInPath, fieldsOf, withStars } from "./effects.ts";
 import { type Responses, type StubHooks, serveHttpStub } from "./http-stub-server.ts";
 
 interface BuiltStub {
   readonly responses: Responses;
   readonly effects: EffectRoutes;
+  /** The same with their named segments, as the user has written them. */
+  readonly routes: EffectRoutes;
   /** In lower case. */
   readonly keyHeader: string;
 }
@@ -22,9 +24,10 @@ const isObject = (value: unknown): boolean => typeof value === "object" && value
 
 export const httpStubService: Service<HttpStubOptions, BuiltStub> = {
   async build(options, site) {
-    const effects = checkEffects(options, site);
+    const routes = checkEffects(options, site);
+    const effects = Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, withStars(route)]));
     const responses = checkResponses(options.responses, site.app, site.role);
-    return { built: { responses, effects, keyHeader: keyHeaderOf(options, site) }, effects };
+    return { built: { responses, effects, routes, keyHeader: keyHeaderOf(options, site) }, effects };
   },
   load: (built) => ({ start: (proc, _isPromoted, faults) => void startHttpStub(proc, built, faults) }),
 };
@@ -50,9 +53,9 @@ function checkResponses(given: Responses | undefined, app: string, role: string)
 
 /** @throws BundleError */
 function checkEffects({ effects = {} }: HttpStubOptions, { app, role }: Site): EffectRoutes {
-  const routes = isObject(effects) ? Object.values(effects) : [];
+  const routes = isObject(effects) ? Object.values(effects).map((route) => withStars(String(route))) : [];
   const isWrong = ([name, route]: [string, string], i: number): boolean =>
-    !/^[A-Za-z][\w-]*$/.test(name) || typeof route !== "string" || !routeForm.test(route) || routes.indexOf(route) < i;
+    !/^[A-Za-z][\w-]*$/.test(name) || typeof route !== "string" || !routeForm.test(route) || routes.indexOf(withStars(route)) < i;
   const wrong = isObject(effects) ? Object.entries(effects).filter(isWrong) : undefined;
   if (wrong?.length === 0) return effects;
   throw new BundleError(
@@ -68,7 +71,8 @@ function keyHeaderOf({ idempotencyHeader: name = "Idempotency-Key" }: HttpStubOp
   );
 }
 
-function startHttpStub(proc: AppProcess, { responses, effects: routes, keyHeader }: BuiltStub, faults?: StubFaults): void {
+function startHttpStub(proc: AppProcess, built: BuiltStub, faults?: StubFaults): void {
+  const { responses, routes, keyHeader } = built;
   const { host } = proc;
   const effects = new Effects({
     recordFact: (name, data) => host.stateDeclared(name, data),
@@ -79,11 +83,11 @@ function startHttpStub(proc: AppProcess, { responses, effects: routes, keyHeader
     { name, message: { method, url, headers }, body, address, response },
     responder,
   ) => {
-    const effect = effectOf(routes, name);
+    const effect = effectOf(built.effects, name);
     if (effect === undefined) return false;
     const [caller, key] = [host.resolve(address), headers[keyHeader]];
     const source = { ...(caller && { caller }), ...(key && { idempotencyKey: String(key) }) };
-    const fields = fieldsOf(headers["content-type"] ?? "", body);
+    const fields = { ...fieldsOf(headers["content-type"] ?? "", body), ...fieldsInPath(routes[effect]!, name) };
     effects.handle({ effect, host: headers.host ?? "", target: `${method} ${url}`, fields, response, ...source }, responder);
     return true;
   };

@@ -24,7 +24,7 @@ export interface Aim {
   readonly name?: string | undefined;
   /** Its run submits only one job and has no other aim, so that each further occurrence of a step is a retry. */
   readonly hasOneJob?: true | undefined;
-  /** Whether a repeat may come long after the last effect, when a lease expires. */
+  /** Whether a repeat may come long after the last effect, when a lease or a backoff ends. Later steps need not wait for it. */
   readonly repeatsLate?: boolean | undefined;
   generate(chance: Chance, plan: Plan): AimedFault[];
 }
@@ -190,7 +190,7 @@ const columns: readonly Column[] = [
   },
   { name: "lost response", aimAt: lostResponse },
   { name: "kill in sleep", aimAt: killInSleep },
-  { name: "status 500", aimAt: (step) => badResponseAt(step, [500], 2 * second) },
+  { name: "status 500", repeatsLate: true, aimAt: (step) => badResponseAt(step, [500], 2 * second) },
   {
     name: "kill before",
     aimAt: (step, context) =>
@@ -223,17 +223,12 @@ function killInSubmit({ scenario, work, durable }: AimContext): Aim[] {
   return [{ step: "submit", column: "kill after", fault: "kill", generate }];
 }
 
-/** Whether no effect follows the step. An earlier step must be repeated before its job can be done, so the run waits for that anyway. */
-function isLast(step: Step, { steps }: Work): boolean {
-  return steps.slice(steps.indexOf(step) + 1).every(({ kind }) => kind !== "effect");
-}
-
 /** All aims whose faults the scenario tolerates. Each step comes once before any comes again. */
 export function aimsOf(context: AimContext): Aim[] {
   const ofSteps = columns.flatMap(({ name: column, repeatsLate, aimAt }) =>
     context.work.steps.flatMap((step) => {
       const aim = aimAt(step, context);
-      return aim === undefined ? [] : { ...aim, step: step.name, column, repeatsLate: repeatsLate && isLast(step, context.work) };
+      return aim === undefined ? [] : { ...aim, step: step.name, column, repeatsLate };
     }),
   );
   const isTolerated = (aim: Aim): boolean =>

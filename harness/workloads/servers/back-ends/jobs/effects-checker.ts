@@ -54,7 +54,7 @@ export function describeUnnamed(
   all: readonly JobEffect[],
   { effects, field }: EffectSettings,
 ): string | undefined {
-  const advice = `send the number of the submitted job in that field, or name another with \`field\``;
+  const advice = `send the number of the submitted job in that field, or name another with \`field\`; a route can name a segment of the path, as in "POST /orders/:${field}/charges"`;
   const unnamed = all.find(({ job }) => job === undefined);
   if (unnamed !== undefined) return `the effect ${unnamed.name} has no field "${field}", so its job is not known; ${advice}`;
   for (const name of effects) {

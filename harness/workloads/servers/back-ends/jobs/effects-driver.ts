@@ -4,6 +4,7 @@
  *     wait for the jobs of the plan, final submits, wait for all jobs, watch for late repeats
  *
  * With the ending `requests-first`, the first wait is left out. The watch lasts for `settle`, or only briefly if the plan says so.
+ * While that takes few events, it then goes on until a common lease would have expired.
  */
 
 import type { Settled } from "../../../../check/checkers/recording.ts";
@@ -13,11 +14,15 @@ import type { Observation } from "../../../../observations/observation.ts";
 import type { Cluster } from "../../../../sim/index.ts";
 import type { DriverContext, RunDriver, SettlePhase } from "../../../run-driver.ts";
 import { describeUnnamed, type EffectSettings, nounOf, wrongEffectsOf } from "./effects-checker.ts";
-import { LateJobs, lateJob, roughly } from "./late-jobs.ts";
+import { commonLeaseUs, LateJobs, lateJob, roughly } from "./late-jobs.ts";
 import { isAccepted, type Job, jobIn, jobsOf, missingEffectOf } from "./ledger.ts";
 
 const shortWatchUs = 2_000_000;
 const watchStepUs = 1_000_000;
+/** Any watch may take so many events. They suffice to close idle connections, and to reach a retry's timer if nothing polls. */
+const freeEvents = 50;
+/** A long watch goes on if it will reach its end within so many events. */
+const longWatchEvents = 3_000;
 
 const doneAtUsOf = ({ effects }: Job): number => effects.at(-1)!.atUs;
 const tookUsOf = (job: Job): number => doneAtUsOf(job) - job.submit!.invokedAtUs;
@@ -69,10 +74,19 @@ export class EffectsDriver implements Partial<RunDriver> {
   private watch(): void {
     const { cluster, context } = this;
     const { settleUs } = context;
-    const forUs = context.choices().watch === "short" ? Math.min(shortWatchUs, settleUs) : settleUs;
-    const endUs = cluster.nowUs + forUs;
+    const isShort = context.choices().watch === "short";
+    const forUs = isShort ? Math.min(shortWatchUs, settleUs) : settleUs;
+    const [fromUs, fromEvents, endUs] = [cluster.nowUs, cluster.events, cluster.nowUs + forUs];
     while (cluster.nowUs < endUs && !this.isOver())
       cluster.linger(Math.min(endUs - cluster.nowUs, Math.max(watchStepUs, Math.floor(forUs / 64))));
+    // In the dry run, a rare chore of the app would become a step.
+    if (context.isRealTime === true || context.measuresWork === true) return;
+    const fullUs = settleUs + commonLeaseUs;
+    while (cluster.nextEventUs <= fromUs + fullUs && cluster.nowUs < fromUs + fullUs && !this.isOver()) {
+      const [watchedUs, events] = [cluster.nowUs - fromUs, cluster.events - fromEvents];
+      if (events > freeEvents && (isShort || events * fullUs > longWatchEvents * watchedUs)) return;
+      cluster.linger(Math.max(watchStepUs, Math.floor(watchedUs / 16)));
+    }
   }
 
   private lateJobs(healedUs: number): Observation[] {

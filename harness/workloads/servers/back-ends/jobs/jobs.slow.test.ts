@@ -16,7 +16,7 @@ writeFiles(folder, {
     export default defineApp({
       roles: {
         api: { entry: "./server.js" },
-        provider: httpStub({ hosts: ["pay.test"], effects: { charged: "POST /charges", shipped: "POST /shipments" }, responses: { "PUT /mails": {} } }),
+        provider: httpStub({ hosts: ["pay.test"], effects: { charged: "POST /charges", shipped: "POST /shipments", noted: "POST /notes/:order" }, responses: { "PUT /mails": {} } }),
       },
       async operate({ f, job }, { signal }) {
         const response = await fetch("http://api:3000/" + (job ?? ""), { method: f === "done" ? "GET" : "POST", signal });
@@ -25,7 +25,7 @@ writeFiles(folder, {
     });`,
   "server.js": `import fs from "node:fs";
     import http from "node:http";
-    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS } = process.env;
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP } = process.env;
     const wait = (ms) => new Promise((done) => setTimeout(done, ms));
     const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
     const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
@@ -49,11 +49,14 @@ writeFiles(folder, {
       }
       await step("charges", order);
       if (MAIL) await step("mails", order, "PUT", "/" + Math.floor(Math.random() * 1e9));
+      const note = () => fetch("https://pay.test/notes/" + order, { method: "POST" }).then(({ ok }) => ok || wait(Number(NOTE)).then(note));
+      if (NOTE) note();
       if (String(order) === DROP) return;
       await wait(dueAt - Date.now());
       await step("shipments", order);
     }
     for (const [, order, dueAt] of marks("order")) wait(Number(LEASE)).then(() => drive(Number(order), Number(dueAt)));
+    if (SWEEP) setInterval(() => marks("order").forEach(([, order]) => step("shipments", Number(order))), Number(SWEEP));
     if (POLL) setInterval(() => {}, Number(POLL));
     http.createServer((request, response) => {
       if (request.method === "GET") return response.end(JSON.stringify(marks("shipments").map(([, order]) => Number(order))));
@@ -135,6 +138,29 @@ it("waits for a job behind a lease of four hours, and says how long it took", as
   const kill = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
   const { status, text } = await run(effects, kill, "runs: 1", 'env: { SLEEP: "10", LEASE: "14400000", POLL: "1000" }');
   expect([status, text]).toEqual([0, expect.stringMatching(/order \d+ took 4h/)]);
+});
+
+it("waits for a lease of 15 minutes although the app polls often", async () => {
+  const kill = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
+  const { status, text } = await run(effects, kill, "runs: 1", 'env: { SLEEP: "10", LEASE: "900000", POLL: "15" }');
+  expect([status, text]).toEqual([0, expect.stringMatching(/order \d+ took 15m/)]);
+});
+
+it("waits for the timer of a sweep that comes later than any lease", async () => {
+  const { status, text } = await run(effects, "runs: 1", 'env: { SLEEP: "10", DROP: "1002", POLL: "5000", SWEEP: "43200000" }');
+  expect([status, text]).toEqual([0, expect.stringContaining("12 h of virtual time")]);
+});
+
+it.each([
+  ["nothing polls", "faults: [{ bad-response: provider, effect: noted, with: 500, at: 0s, for: 2s }]\nruns: 1", ""],
+  ["a later step does not wait for it", "faults: [tolerated]\nruns: 8", "1000"],
+])("finds a repeat after ten minutes, of an effect with its job in the path, if %s", async (_name, faults, poll) => {
+  const { text } = await run(
+    effects.replace("charged, shipped", "noted"),
+    faults,
+    `env: { SLEEP: "10", NOTE: "600000", POLL: "${poll}" }`,
+  );
+  expect(text).toMatch(/order \d+ was noted twice/);
 });
 
 it.each([

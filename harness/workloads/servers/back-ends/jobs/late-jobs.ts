@@ -6,7 +6,8 @@
  * - The jobs are done.
  * - *idle*: no event is left, so they never will be.
  * - *overdue*: something polls, a long lease would have expired, and another job has needed less than half of the further time. Or a year has passed.
- * - *budget*: something polls, and the events are used up.
+ *   A timer that is pending since the faults, such as that of a daily sweep, counts as a lease if the events suffice to reach it.
+ * - *budget*: something polls, and the events are used up. There are more of them until a common lease would have expired.
  * - *too-costly*: in the dry run, no job is done, or will be, within the events that one may take. They may all sleep, so none is called lost.
  *
  * Example: a queue polls every 5 s, and its jobs take 2 s. One that is missing is given up 5 hours and 4 seconds after `settle`, unless the events run out.
@@ -24,6 +25,12 @@ export const maxEventsOfJob = 20_000;
 const cheapEvents = 3_000;
 /** It outlasts the longest default lease that we know of, which is Graphile Worker's four hours. */
 const leaseUs = 5 * 3_600_000_000;
+/** Many queues take a job back after this time, such as pg-boss by default. */
+export const commonLeaseUs = 15 * 60_000_000;
+/** A job that the dry run has finished must fit, even after a restart. */
+const maxEventsOfWait = 2 * maxEventsOfJob;
+/** So many last for a common lease at 200 events per second. */
+const maxEventsOfCommonLease = 10 * maxEventsOfJob;
 const longestUs = 400 * 86_400_000_000;
 const minStepUs = 100_000;
 
@@ -44,6 +51,8 @@ export class LateJobs {
   private readonly context: DriverContext;
   private readonly healedUs: number;
   private readonly healedEvents: number;
+  /** The longest time after the heal for which a lease or a timer may hold a job back. */
+  private heldUs = leaseUs;
 
   /** Create it at the heal. */
   constructor(cluster: Cluster, context: DriverContext) {
@@ -86,12 +95,19 @@ export class LateJobs {
     if (waitedUs < settleUs) return undefined;
     if (waitedUs >= longestUs) return "overdue";
     if (cluster.events - this.healedEvents < cheapEvents) return undefined;
-    const allowedUs = settleUs + (mayEndEarly === true ? 0 : leaseUs) + 2 * (longestJobUs ?? 0);
+    this.heldUs = Math.max(this.heldUs, ...this.reachableTimersUs(fromUs, events));
+    const allowedUs = settleUs + (mayEndEarly === true ? 0 : this.heldUs) + 2 * (longestJobUs ?? 0);
     if (measuresWork === true && !longestJobUs)
       return this.expectedEvents(fromUs, events) > maxEventsOfJob ? "too-costly" : undefined;
     if (waitedUs >= allowedUs && (longestJobUs !== undefined || mayEndEarly === true)) return "overdue";
-    // A job that the dry run has finished must fit, even after a restart.
-    return events > 2 * maxEventsOfJob ? "budget" : undefined;
+    return events > (waitedUs < settleUs + commonLeaseUs ? maxEventsOfCommonLease : maxEventsOfWait) ? "budget" : undefined;
+  }
+
+  /** How long after the heal those timers fire that were set before `settle` had passed, and that this wait can afford. */
+  private reachableTimersUs(fromUs: number, events: number): number[] {
+    const reachUs = fromUs + ((this.cluster.nowUs - fromUs) * maxEventsOfWait) / Math.max(1, events);
+    const timers = this.context.pendingTimers().filter(({ setAtUs }) => setAtUs <= this.healedUs + this.context.settleUs);
+    return timers.flatMap(({ dueUs }) => (dueUs <= reachUs ? dueUs - this.healedUs : []));
   }
 
   /** The events of this wait so far, or those until the timer fires that a job seems to wait for. */
