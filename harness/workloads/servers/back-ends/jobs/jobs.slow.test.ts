@@ -49,7 +49,7 @@ writeFiles(folder, {
       }
       await step("charges", order);
       if (MAIL) await step("mails", order, "PUT", "/" + Math.floor(Math.random() * 1e9));
-      const note = () => fetch("https://pay.test/notes/" + order, { method: "POST" }).then(({ ok }) => ok || wait(Number(NOTE)).then(note));
+      const note = () => fetch("https://pay.test/notes/" + order, { method: "POST" }).catch(() => ({})).then(({ ok }) => ok || wait(Number(NOTE)).then(note));
       if (NOTE) note();
       if (String(order) === DROP) return;
       await wait(dueAt - Date.now());
