@@ -117,9 +117,8 @@ export function leadGlobals({ warns = true, hasUserCode = true } = {}): () => vo
 /** Replacements for functions whose work Node would finish in real time, or earlier than a browser. */
 function withoutRealWaits(): (readonly [holder: object, name: string, value: unknown])[] {
   const isInProcess = (): boolean => currentProcess() !== undefined;
-  const stream = blobStream(isInProcess);
   const compilers = Object.entries(compileHere(isInProcess)).map(([name, call]) => [webAssembly, name, call] as const);
-  const ofBlobs = Object.entries({ ...blobReads(), ...(stream !== undefined && { stream }) });
+  const ofBlobs = Object.entries({ ...blobReads(), stream: blobStream() });
   return [...compilers, ...ofBlobs.map(([name, call]) => [Blob.prototype, name, call] as const)];
 }
 

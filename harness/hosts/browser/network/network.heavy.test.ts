@@ -22,6 +22,7 @@ const server = `
     else if (path === "large") response.end("x".repeat(8e6), () => console.log("sent"));
     else if (path === "away") response.writeHead(302, { location: "http://server:3000/" }).end();
     else if (path === "moved") response.writeHead(308, { location: "/new" }).end();
+    else if (path === "hint") response.setHeader("connection", "keep-alive").setHeader("keep-alive", "timeout=" + more).end(String(request.socket.remotePort));
     else if (path === "port") response.setHeader("connection", "keep-alive").end(String(request.socket.remotePort));
     else response.end([referer, origin, site, authorization].join(" "));
   }).on("upgrade", (request, socket) => {
@@ -70,6 +71,7 @@ describe("a role", () => {
   it("may add members of any name to its sockets", async () => {
     const own = `import { createServer } from "node:net";
       createServer((socket) => {
+        for (const name of ["accepted", "peerNode", "hostName"]) if (name in socket) console.log("has", name);
         Object.assign(socket, { idle: true, connection: {}, waiting: 0, send: (text) => socket.write(text, () => socket.destroy()) });
         socket.on("error", (error) => console.log(error.message)).send("hello");
       }).listen(3000);`;
@@ -90,6 +92,16 @@ describe("a role", () => {
     expect((await run(code, 10, { role: roles.role })).lines("tab")).toEqual(["true", "false"]);
   });
 
+  it.each([
+    [5, 2_800, 3_200],
+    [65, 62_800, 63_200],
+  ])("uses a connection again for 2 s less than a stated timeout of %i s", async (seconds, ...pauses) => {
+    const code = `const port = () => text("http://server:3000/hint/${seconds}"); let last = await port();
+      for (const ms of [${pauses}]) { await sleep(ms); log(last === (last = await port())); }`;
+    const patient = server.replace(".listen(3000);", ".listen(3000).keepAliveTimeout = 0;");
+    expect((await run(code, 2 * seconds, { role: roles.role, server: patient })).lines("tab")).toEqual(["true", "false"]);
+  });
+
   it("may give a WebSocket headers", async () => {
     const code = `const socket = new WebSocket("ws://server:3000", { protocols: ["a"], headers: [["Authorization", "me"]] });
       socket.onopen = () => log(socket.protocol);`;
@@ -104,6 +116,11 @@ describe("a page's WebSocket", () => {
     const code = `new WebSocket("ws://server:3000/bye", "a").onclose = ({ code, wasClean }) => log(code, wasClean);`;
     expect((await run(code, 5)).timed("tab").map(inSeconds)).toEqual(["2 s: 1012 true"]);
   });
+
+  it("is closing from the server's close frame on", async () => {
+    const code = `const socket = new WebSocket("ws://server:3000/bye", "a"); await sleep(1000); log(socket.readyState);`;
+    expect((await run(code, 2)).lines("tab")).toEqual(["2"]);
+  });
 });
 
 describe("a page's Blob", () => {
@@ -114,6 +131,11 @@ describe("a page's Blob", () => {
   ])("of %i bytes is read in the order %s", async (bytes, order) => {
     const code = `new Blob([new Uint8Array(${bytes})]).arrayBuffer().then(() => log("first")); new Blob(["second"]).text().then(log);`;
     expect((await run(code, 1)).lines("tab")).toEqual(order);
+  });
+
+  it("is overtaken also when a Response reads it", async () => {
+    const code = `for (const size of [8e6, 1]) new Response(new Blob([new Uint8Array(size)])).arrayBuffer().then((all) => log(all.byteLength));`;
+    expect((await run(code, 1)).lines("tab")).toEqual(["1", "8000000"]);
   });
 });
 

@@ -4,6 +4,9 @@ import { currentProcess } from "../app-process.ts";
 
 const { arrayBuffer } = Blob.prototype;
 
+/** Chromium passes up to this many bytes in one message. It reads a larger Blob in several steps, so a later read can end first. */
+export const maxSmallBlobBytes = 250_000;
+
 /** The methods that read a whole Blob, which first wait for the `beforeBlobRead` of the running process. */
 export function blobReads(): Record<string, unknown> {
   const names = ["arrayBuffer", "bytes", "text"].filter((name) => name in Blob.prototype);
@@ -17,16 +20,20 @@ export function blobReads(): Record<string, unknown> {
 
 /**
  * Since Node.js 24, the stream of a Blob continues in a real `setImmediate`. fetch reads every Blob and every form with a file that way.
- * Returns a `Blob.prototype.stream` that needs only promises while `isInProcess`, or undefined where Node's own does so too.
+ * Returns a `Blob.prototype.stream` that needs only promises in a process. That of a large Blob first waits for `beforeBlobRead`.
+ * That of a small one does not, because a beacon's body must be read before its page ends.
  */
-export function blobStream(isInProcess: () => boolean): Blob["stream"] | undefined {
-  if (Number.parseInt(process.versions.node, 10) < 24) return undefined;
+export function blobStream(): Blob["stream"] {
+  const usesImmediate = Number.parseInt(process.versions.node, 10) >= 24;
   const real = Blob.prototype.stream;
   return function stream(this: Blob) {
-    if (!isInProcess()) return real.call(this);
+    const proc = currentProcess();
+    const wait = this.size > maxSmallBlobBytes ? proc?.beforeBlobRead : undefined;
+    if (proc === undefined || (wait === undefined && !usesImmediate)) return real.call(this);
     return new ReadableStream({
       type: "bytes",
       pull: async (controller) => {
+        if (wait !== undefined) await wait(this.size);
         if (this.size > 0) controller.enqueue(new Uint8Array(await arrayBuffer.call(this)));
         controller.close();
         Object(controller.byobRequest).respond?.(0);

@@ -124,6 +124,9 @@ const kSetAddresses = Symbol("setAddresses");
 const kReceiver = Symbol("receiver");
 const kCallOnread = Symbol("callOnread");
 const kWatch = Symbol("watch");
+const kAccept = Symbol("accept");
+export const kPeerNode = Symbol("peerNode");
+export const kHostName = Symbol("hostName");
 export const kWritten = Symbol("written");
 export const kSend = Symbol("send");
 export const kTouch = Symbol("touch");
@@ -139,7 +142,7 @@ export class Socket extends Duplex {
   localPort: number | undefined = undefined;
   server: unknown = null;
   /** The name that was given to `connect`. */
-  declare readonly hostName?: string;
+  declare readonly [kHostName]?: string;
   _server: ServerParts | null = null;
   private [kConnection]: Connection | undefined = undefined;
   private [kTap]: Tap | undefined = undefined;
@@ -175,7 +178,7 @@ export class Socket extends Duplex {
   }
 
   /** The node at the other end, from the call of `connect` on. */
-  get peerNode(): string | undefined {
+  get [kPeerNode](): string | undefined {
     return this[kConnection]?.peer;
   }
   get localFamily(): string | undefined {
@@ -213,7 +216,7 @@ export class Socket extends Duplex {
     if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
     this.connecting = true;
     noteOpener(this);
-    Object.defineProperty(this, "hostName", { value: name, configurable: true });
+    Object.defineProperty(this, kHostName, { value: name, configurable: true });
     if (options.timeout) this.setTimeout(options.timeout);
     const destination = findRoute(this[owner], name, port);
     if (destination === undefined) {
@@ -258,7 +261,7 @@ export class Socket extends Duplex {
   }
 
   /** Attaches this socket to an incoming connection. `isDual`: the server listens for IPv6 too, and sees all addresses in that form. */
-  accepted(connection: Connection, isDual: boolean): this {
+  [kAccept](connection: Connection, isDual: boolean): this {
     this[kConnection] = connection;
     this[owner].handles.add(this[kKeepsAlive]);
     const { peer } = connection;
@@ -547,7 +550,7 @@ export function makeNet(proc: AppProcess): NetModule {
         });
         return;
       }
-      const socket = newSocket({ allowHalfOpen: server.allowHalfOpen ?? false }).accepted(
+      const socket = newSocket({ allowHalfOpen: server.allowHalfOpen ?? false })[kAccept](
         connection,
         (options.host ?? "::") === "::",
       );

@@ -14,7 +14,7 @@ import { type ConnectOptions, Connector } from "../tls/connector.ts";
 import { TlsSocket } from "../tls/socket.ts";
 import type { HttpModule } from "./http.ts";
 import { callable, like, withLazy } from "./like.ts";
-import { type NetModule, Socket as NetSocket, readArguments, socketError } from "./net.ts";
+import { kHostName, kPeerNode, type NetModule, Socket as NetSocket, readArguments, socketError } from "./net.ts";
 import { endRun } from "./refused.ts";
 
 type Listener = (...args: unknown[]) => void;
@@ -77,13 +77,13 @@ export function encrypts({ host }: AppProcess, { socket, servername, host: name,
     peer !== undefined && host.hasRealTls?.(peer, host.isClient ? undefined : by) === true;
   if (socket == null) return hasRealTls(host.resolve(name || "localhost", Number(port)), name || "localhost");
   if (!(socket instanceof NetSocket)) return false;
-  return hasRealTls(socket.peerNode, servername) && hasRealTls(socket.peerNode, socket.hostName);
+  return hasRealTls(socket[kPeerNode], servername) && hasRealTls(socket[kPeerNode], socket[kHostName]);
 }
 
 /** Keeps a connection that has begun as a plain one from sending plain text to an executable. */
 function checkPeerLater(proc: AppProcess, socket: Socket, options: Options = {}): void {
   if (!(socket instanceof NetSocket) || !socket.pending) return;
-  const hadPeer = socket.peerNode !== undefined;
+  const hadPeer = socket[kPeerNode] !== undefined;
   socket.prependOnceListener("connect", () => {
     if (!encrypts(proc, { ...options, socket })) return;
     // The executable had not started when the program called `connect`.
@@ -91,7 +91,7 @@ function checkPeerLater(proc: AppProcess, socket: Socket, options: Options = {})
     else
       endRun(
         proc,
-        `${proc.host.id} began TLS on a socket before it connected that to ${socket.peerNode}, which is not simulated; call \`connect\` first, or use \`tls.connect\` with a host and a port`,
+        `${proc.host.id} began TLS on a socket before it connected that to ${socket[kPeerNode]}, which is not simulated; call \`connect\` first, or use \`tls.connect\` with a host and a port`,
       );
   });
 }

@@ -31,5 +31,7 @@ export const nodePolicy = {
   responseMs: 300_000,
   /** How long `fetch` keeps an unused connection. It is less than the 5 s after which many servers close one. */
   idleMs: 4_000,
+  /** If the server states its own timeout in a Keep-Alive header, `fetch` takes that less the margin, up to a limit. */
+  statedIdle: { marginMs: 2_000, maxMs: 600_000 },
   webSocket: { handshakeMs: 300_000, reportsLostConnection: true, compresses: true },
-} as const satisfies NetworkPolicy & { readonly responseMs: number; readonly idleMs: number };
+} as const satisfies NetworkPolicy & { readonly responseMs: number; readonly idleMs: number; readonly statedIdle: object };

@@ -107,6 +107,7 @@ class Channel {
     client.on("open", () => {
       this.timer?.cancel();
       scope.queueTask(() => this.onOpen());
+      client._receiver.once("conclude", () => scope.queueTask(() => this.onCloseFrame()));
     });
     client.on("message", (bytes: Buffer, isBinary: boolean) => scope.queueTask(() => this.onMessage(bytes, isBinary)));
     client.on("error", (error: Error) => {
@@ -165,6 +166,10 @@ class Channel {
     if (this.state !== states.OPEN) return;
     const binary = (): unknown => (this.binaryType === "blob" ? new Blob([bytes]) : new Uint8Array(bytes).buffer);
     this.scope.fire(this.target, "message", { data: isBinary ? binary() : bytes.toString(), origin: this.url.origin });
+  }
+
+  private onCloseFrame(): void {
+    if (this.state === states.OPEN) this.state = states.CLOSING;
   }
 
   private onEnd(code: number, reason: string): void {

@@ -10,6 +10,8 @@ export interface WsClient extends EventEmitter {
   readonly protocol: string;
   readonly extensions: string;
   readonly bufferedAmount: number;
+  /** Exists once the socket is open. It emits "conclude" for a close frame, after all earlier messages. */
+  readonly _receiver: EventEmitter;
   send(data: unknown): void;
   close(code?: number, reason?: string): void;
   terminate(): void;

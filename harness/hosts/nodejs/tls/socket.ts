@@ -8,7 +8,7 @@ import type { TlsError } from "../../machine/tls/errors.ts";
 import { parseCertificate } from "../../machine/tls/signatures.ts";
 import type { AppProcess } from "../app-process.ts";
 import { withCode } from "../builtins/arguments.ts";
-import { kSend, kTouch, kWritten, Socket, socketError } from "../builtins/net.ts";
+import { kHostName, kSend, kTouch, kWritten, Socket, socketError } from "../builtins/net.ts";
 import { permit } from "../escapes.ts";
 import type { Context } from "./context.ts";
 import { explainDate } from "./dates.ts";
@@ -224,7 +224,7 @@ export class TlsSocket extends Socket {
   private authorize(): boolean {
     const { chainError, options, plain } = this[state];
     const { checkServerIdentity = tls.checkServerIdentity } = options;
-    const name = options.servername || options.host || plain.hostName || "localhost";
+    const name = options.servername || options.host || plain[kHostName] || "localhost";
     const error = chainError ?? checkServerIdentity(name, this.getPeerCertificate(true) as tls.PeerCertificate);
     this.authorized = !error;
     if (!error) return true;
