@@ -210,6 +210,14 @@ describe("the simulated client has the same outcome as Node's", () => {
     expect(await upgrade(bridged())).toEqual(await upgrade(node));
   });
 
+  it("a socket to which the program adds members", async () => {
+    const port = await serve(usual);
+    const own = { start: 0, handle: 0, receive: 0, onConnect: 0, authorize: 0 };
+    const run = (modules: Modules) =>
+      converse(Object.assign(modules.tls.connect({ host: "127.0.0.1", port, servername: "db", ca: root.cert }), own));
+    expect(await run(bridged())).toEqual(await run(node));
+  });
+
   it("new TLSSocket, which leaves verification to its caller", async () => {
     const port = await serve(usual);
     for (const modules of [node, bridged()]) {

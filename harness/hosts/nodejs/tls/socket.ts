@@ -97,15 +97,15 @@ export class TlsSocket extends Socket {
     this.connecting = plain.connecting;
     // As in Node, the plain socket no longer sees data, an end or an error.
     Object.assign(plain, {
-      push: (bytes: Buffer | null) => this.receive(bytes),
+      push: (bytes: Buffer | null) => this.#receive(bytes),
       destroy: (error?: Error) => this.destroy(error) && plain,
     });
     plain.on("lookup", (...args: unknown[]) => this.emit("lookup", ...args));
-    if (plain.connecting) plain.once("connect", () => this.onConnect());
+    if (plain.connecting) plain.once("connect", () => this.#onConnect());
     else {
-      this.copyAddresses();
+      this.#copyAddresses();
       // The caller may still set the server's name.
-      process.nextTick(() => this.start());
+      process.nextTick(() => this.#start());
     }
   }
 
@@ -118,65 +118,65 @@ export class TlsSocket extends Socket {
     return this.writable ? "writeOnly" : "closed";
   }
 
-  private copyAddresses(): void {
+  #copyAddresses(): void {
     const { remoteAddress, remotePort, remoteFamily, localAddress, localPort } = this[state].plain;
     Object.assign(this, { remoteAddress, remotePort, remoteFamily, localAddress, localPort });
   }
 
-  private onConnect(): void {
+  #onConnect(): void {
     this.connecting = false;
-    this.copyAddresses();
+    this.#copyAddresses();
     this[kTouch]();
     this.emit("connect");
     this.emit("ready");
-    this.start();
+    this.#start();
   }
 
-  private start(): void {
+  #start(): void {
     if (this.destroyed) return;
     const { client, context, options, plain } = this[state];
     const servername = this.servername || undefined;
-    this.handle(client.start({ ...context, servername, protocols: protocolsOf(options.ALPNProtocols) }));
+    this.#handle(client.start({ ...context, servername, protocols: protocolsOf(options.ALPNProtocols) }));
     plain._read();
   }
 
   /** Null is the end of the connection. Returns whether there is room for more. */
-  private receive(bytes: Buffer | null): boolean {
+  #receive(bytes: Buffer | null): boolean {
     if (this.destroyed || this[state].hasEnded) return true;
     this[kTouch]();
     // Checking a signature looks like work for the thread pool, although it is synchronous.
-    if (bytes !== null) return this.handle(permit(() => this[state].client.receive(bytes)));
-    this.onEnd();
+    if (bytes !== null) return this.#handle(permit(() => this[state].client.receive(bytes)));
+    this.#onEnd();
     return true;
   }
 
-  private handle({ outgoing, session, data, isClosed, error }: TlsStep): boolean {
+  #handle({ outgoing, session, data, isClosed, error }: TlsStep): boolean {
     const { plain } = this[state];
     if (outgoing.length > 0 && plain.writable) plain.write(outgoing);
-    if (session !== undefined) this.onSession(session);
+    if (session !== undefined) this.#onSession(session);
     if (this.destroyed) return true;
     this.bytesRead += data.length;
     const hasRoom = data.length === 0 || this.push(data);
-    if (error !== undefined) this.fail(this.explained(error));
-    else if (isClosed) this.onEnd();
+    if (error !== undefined) this.#fail(this.#explained(error));
+    else if (isClosed) this.#onEnd();
     return hasRoom;
   }
 
   /** In Node, an error during the handshake is that of the write that waits for it, if there is one. */
-  private fail(error: TlsError): void {
+  #fail(error: TlsError): void {
     if (this[state].waiting === undefined || this.writableLength === 0) this.destroy(error);
     else this.destroy(Object.assign(socketError("EPROTO", "write"), { message: `write EPROTO ${error.message}` }));
   }
 
   /** A server does not say why it has refused the client's certificate. */
-  private explained(error: TlsError): TlsError {
+  #explained(error: TlsError): TlsError {
     const { context, proc } = this[state];
     if (context.identity === undefined || !/alert .*certificate/.test(error.reason)) return error;
     const explanation = explainDate("the client's", context.identity.certificates.map(parseCertificate), proc.host.now());
     return explanation === undefined ? error : Object.assign(error, { message: `${error.reason}: ${explanation}` });
   }
 
-  private onEnd(): void {
+  #onEnd(): void {
     const { session, options } = this[state];
     this[state].hasEnded = true;
     if (session === undefined) {
@@ -188,18 +188,18 @@ export class TlsSocket extends Socket {
     if (this.readableLength === 0) this.read(0);
   }
 
-  private onSession(session: TlsSession): void {
+  #onSession(session: TlsSession): void {
     const own = this[state];
     own.session = session;
     this.alpnProtocol = session.protocol ?? false;
     try {
-      this.verifyChain(session);
+      this.#verifyChain(session);
     } catch (error) {
       // A certificate that OpenSSL cannot parse.
       this.destroy(error as Error);
       return;
     }
-    if (own.verifies && !this.authorize()) return;
+    if (own.verifies && !this.#authorize()) return;
     this.secureConnecting = false;
     if (own.verifies) this.emit("secureConnect");
     this.emit("secure");
@@ -208,7 +208,7 @@ export class TlsSocket extends Socket {
     waiting?.();
   }
 
-  private verifyChain({ certificates }: TlsSession): void {
+  #verifyChain({ certificates }: TlsSession): void {
     const own = this[state];
     const nowMs = own.proc.host.now();
     const { chain, problem } = verifyChain(certificates.map(parseCertificate), own.context.trust, nowMs);
@@ -221,7 +221,7 @@ export class TlsSocket extends Socket {
   }
 
   /** Returns whether the connection goes on. */
-  private authorize(): boolean {
+  #authorize(): boolean {
     const { chainError, options, plain } = this[state];
     const { checkServerIdentity = tls.checkServerIdentity } = options;
     const name = options.servername || options.host || plain[kHostName] || "localhost";
