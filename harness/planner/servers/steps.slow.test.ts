@@ -66,7 +66,7 @@ it("fails the very call at which a disk error begins, and has a moment before a 
 
 it("is inconclusive with a profile that does not apply", async () => {
   define(role, ...general);
-  const { said, status } = await search(1, "--strategy", "failovers");
+  const { said, status } = await search(1, "--strategy", "reactive");
   expect(said).toContain("no run had the profile reactive");
   expect(status).toBe(3);
 });
