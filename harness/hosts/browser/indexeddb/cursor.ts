@@ -8,6 +8,7 @@ import { valueAt } from "./key-paths.ts";
 import { asKey, compare, fromKey, only, type Range, toKey } from "./keys.ts";
 import { Request } from "./request.ts";
 import type { Collection } from "./store.ts";
+import type { Step } from "./transaction.ts";
 import { type Destination, requestDelete, requestPut } from "./writes.ts";
 
 /** An object store or an index in a transaction. */
@@ -100,13 +101,14 @@ export class Cursor extends Bound {
 
   private move(steps: number, target?: Place): void {
     const { transaction, collection } = this.source;
-    transaction.enqueue(this.request, () => {
+    const step: Step = () => {
       const after = (entry: Entry | undefined): Entry | undefined =>
         collection.entries.next(this.range, this.direction, entry, target);
       let entry = after(this.current);
       for (let taken = 1; taken < steps && entry !== undefined; taken++) entry = after(entry);
       return () => this.arrive(entry);
-    });
+    };
+    transaction.enqueue(this.request, step, steps === 1 && target === undefined);
     this.hasValue = false;
     this.request.reset();
   }

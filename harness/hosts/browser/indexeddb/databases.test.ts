@@ -196,3 +196,26 @@ test("aborts the transaction of a stopped tab once it has blocked another for a 
   expect(profile.log).toEqual(["complete", "TimeoutError"]);
   expect(profile.keys()).toEqual([1]);
 });
+
+/** How long a cursor takes for 300 records, in ms, if the page runs `step` at each. It logs their values. */
+function scanMs(profile: Profile, tab: FakeTab, step: string): number {
+  profile.log.length = 0;
+  const startMs = profile.nowMs;
+  tab.evaluate(`
+    const s = store();
+    s.openCursor().onsuccess = ({ target: { result: cursor } }) => { if (cursor) { log(cursor.value); ${step} } };`);
+  profile.run(() => profile.log.length === 300);
+  const tookMs = profile.nowMs - startMs;
+  profile.run();
+  return tookMs;
+}
+
+test("a cursor fetches records in batches, unless it seeks or the transaction makes other requests", (profile, a) => {
+  a.evaluate(`const s = store(); for (let i = 0; i < 300; i++) s.add(i);`);
+  profile.run();
+  expect(scanMs(profile, a, "cursor.continue()")).toBeLessThan(15);
+  expect(profile.log).toEqual([...Array(300).keys()]);
+  expect(scanMs(profile, a, "cursor.continue(cursor.key + 1)")).toBeGreaterThan(60);
+  expect(scanMs(profile, a, `s.put("new", cursor.key + 1); cursor.key < 300 && cursor.continue()`)).toBeGreaterThan(60);
+  expect(profile.log).toEqual([0, ...Array(299).fill("new")]);
+});

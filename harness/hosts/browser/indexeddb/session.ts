@@ -17,6 +17,9 @@ type VersionChangeEventClass = new (type: string, versions: Versions) => Event;
 /** In microseconds. A request takes about as long as in Chromium, and a commit as a write to a fast disk. */
 const latencies = { request: [100, 500], commit: [500, 4_000], slowCommit: [4_000, 10_000] } as const;
 
+/** What each further record of a cursor's batch adds. */
+const furtherRecordMs = 0.02;
+
 export class Session {
   readonly tab: Tab;
   readonly classes: Classes = makeClasses();
@@ -36,15 +39,20 @@ export class Session {
     this.random = stream("indexeddb", tab.random());
   }
 
-  /** Runs `work` in a later task of the tab, after all that was posted before it. Any tab may call it. */
-  post(work: () => void): void {
+  /**
+   * Runs `work` in a later task of the tab, after all that was posted before it. Any tab may call it.
+   * `records`: how many a cursor fetches for it. With 0, it needs no round trip to the database.
+   */
+  post(work: () => void, records = 1): void {
     if (this.hasEnded) return;
+    const roundTripMs = this.delayMs("request");
+    const delayMs = records === 0 ? 0 : roundTripMs + (records - 1) * furtherRecordMs;
     this.inbox.add(() => work());
     this.tab.queueTask(() => {
       const [first] = this.inbox;
       this.inbox.delete(first!);
       first!();
-    }, this.delayMs("request"));
+    }, delayMs);
   }
 
   /** Runs `commit` in a task of its own, so that a fault can fall before and after it. */

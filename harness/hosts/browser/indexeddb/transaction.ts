@@ -21,6 +21,7 @@ import { Target } from "./events.ts";
 import { failure, quotaError } from "./idl.ts";
 import type { StoreLocks } from "./locks.ts";
 import { type Access, showAccess } from "./notes.ts";
+import { Prefetch } from "./prefetch.ts";
 import { Request } from "./request.ts";
 import type { Session } from "./session.ts";
 
@@ -69,6 +70,8 @@ export abstract class Transaction extends Target {
   private readonly beganAtUs: number;
   private isStarted: boolean;
   private isSettled = false;
+  /** The latest request, and what its cursor has fetched ahead if it has one. */
+  private latest: { readonly request: Request | undefined; readonly prefetch: Prefetch } | undefined;
   /** The first error that the page could not handle, because it had already called commit(). */
   private lateError: DOMException | undefined;
 
@@ -129,12 +132,15 @@ export abstract class Transaction extends Target {
     return request;
   }
 
-  enqueue(request: Request | undefined, step: Step): void {
+  /** `isPlainStep`: whether it moves a cursor to the very next record. */
+  enqueue(request: Request | undefined, step: Step, isPlainStep = false): void {
     // A getter of an argument may have ended the transaction.
     this.checkActive();
     const operation = { request, step };
     this.pending.add(operation);
-    if (this.isStarted) this.session.post(() => this.deliver(operation));
+    const prefetch = isPlainStep && this.latest?.request === request ? this.latest?.prefetch : undefined;
+    if (prefetch === undefined) this.latest = { request, prefetch: new Prefetch() };
+    if (this.isStarted) this.session.post(() => this.deliver(operation), prefetch?.step());
   }
 
   /** Fires an event during which the page may make requests. `error` aborts the transaction, unless a listener handles it. */
