@@ -63,6 +63,7 @@ it.each<[string, Version, string]>([
   ["tldraw tabs", "latest", "keeps-edits is violated"],
   ["tldraw at-close", "latest", "is aborted"],
   ["powersync planted", "workers", "keeps-edits is violated"],
+  ["pglite planted", "workers", "keeps-edits is violated"],
 ])(
   "finds the bug in %s %s",
   (scenario, version, sentence) => {
@@ -87,3 +88,9 @@ it.each<[string, Version]>([
   },
   3_600_000,
 );
+
+// Each run creates a PostgreSQL database, which takes seconds.
+it("passes two runs of pglite", () => {
+  const { status, output } = run("pglite correct", "workers", "--runs", "2");
+  expect(status, output).toBe(0);
+}, 3_600_000);
