@@ -8,7 +8,9 @@ import { decideWithObservations } from "./observed.ts";
 const valid = { verdict: "valid" };
 const invalid = { verdict: "invalid", violation: { check: "linearizable" } };
 const ofClass = (name) =>
-  observationCodes.filter((code) => observationRows[code].class === name).map((code) => ({ code, text: code }));
+  observationCodes
+    .filter((code) => observationRows[code].class === name && !observationRows[code].needsViolation)
+    .map((code) => ({ code, text: code }));
 const decide = (checked, observations, allow = [], pass = (finding) => finding) =>
   decideWithObservations(checked, { scenario: { allow }, observations, endUs: 9, known: { pass, crashedNodes: new Set() } })
     .finding;
@@ -16,7 +18,18 @@ const decide = (checked, observations, allow = [], pass = (finding) => finding) 
 describe("the verdict of a run", () => {
   const verdicts = { lacking: "unknown", failure: "invalid" };
 
-  it.each(observationCodes)("follows the class of %s, unless it is allowed", (code) => {
+  const besideViolations = observationCodes.filter((code) => observationRows[code].needsViolation);
+
+  it.each(besideViolations)("is changed by %s only if it is a violation, and that is not allowed", (code) => {
+    const observations = [{ code, text: "it happened" }];
+    expect(decide(valid, observations)).toBe(valid);
+    expect(decide(invalid, observations).verdict).toBe("unknown");
+    expect(decide(invalid, observations, [{ code }])).toBe(invalid);
+  });
+
+  it.each(
+    observationCodes.filter((code) => !besideViolations.includes(code)),
+  )("follows the class of %s, unless it is allowed", (code) => {
     const observations = [{ code, text: "it happened" }];
     expect(decide(valid, observations).verdict).toBe(verdicts[observationRows[code].class] ?? "valid");
     expect(decide(valid, observations, [{ code }])).toBe(valid);

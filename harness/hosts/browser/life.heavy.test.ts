@@ -28,6 +28,7 @@ describe("the life of a tab", () => {
     ["power-cut", [], "2 1"],
   ])("%s fires its events, and keeps what a browser keeps", async (fault, events, counts) => {
     const item = { [fault]: "tab", at: "1s", for: "100ms", ...(events.length === 0 && { between: "handlers" }) };
+    if (fault === "power-cut") item.unsynced = "lost";
     const { lines, run } = await runPage({ page: logEvents + counting, faults: [item] });
     expect(lines("tab")).toEqual(["1 1", ...loading, ...events, counts, ...loading]);
     expect(run.verdict).toBe("valid");
