@@ -112,29 +112,33 @@ function commonGlobals(load: PageLoad, node: Runtime, global: PageTarget, missin
   const { WebSocket, closeAll } = createWebSocket(load, node.builtin);
   const opfs = createOpfs(load, load.worker?.kind === "dedicated");
   const { addEventListener, removeEventListener, dispatchEvent } = PageTarget.prototype;
-  const globals = {
-    ...Object.fromEntries(sharedWithNode.map((name) => [name, ofNode[name]])),
-    ...{ globalThis: global, self: global, origin: load.url.origin, isSecureContext: true, crossOriginIsolated: false, Promise },
-    navigator: createNavigator(load, missing, sendBeacon, opfs, service.container),
-    ...service.globals,
-    ...createCaches(load, fetch),
-    ...{ fetch, Request, WebSocket, EventSource: createEventSource(load, fetch) },
-    ...{ ...(load.worker?.kind !== "service" && createXhr(load, fetch)), ...createFileReader(load), ...opfs.globals },
-    ...eventClasses,
-    EventTarget: createEventTarget(),
-    ...lockClasses,
-    ...createTimers(load, global),
-    ...createIndexedDb(load),
-    ...createChannels(load),
-    BroadcastChannel: createBroadcastChannel(load),
-    Atomics: createAtomics(load),
+  // A list, because spreading so many properties into one object is slow.
+  const globals = [
+    Object.fromEntries(sharedWithNode.map((name) => [name, ofNode[name]])),
+    { globalThis: global, self: global, origin: load.url.origin, isSecureContext: true, crossOriginIsolated: false, Promise },
+    { navigator: createNavigator(load, missing, sendBeacon, opfs, service.container) },
+    service.globals,
+    createCaches(load, fetch),
+    { fetch, Request, WebSocket, EventSource: createEventSource(load, fetch) },
+    load.worker?.kind === "service" ? {} : createXhr(load, fetch),
+    createFileReader(load),
+    opfs.globals,
+    eventClasses,
+    { EventTarget: createEventTarget() },
+    lockClasses,
+    createTimers(load, global),
+    createIndexedDb(load),
+    createChannels(load),
+    { BroadcastChannel: createBroadcastChannel(load), Atomics: createAtomics(load) },
     // Chromium lets only pages and dedicated workers start a worker.
-    ...((load.worker?.kind ?? "dedicated") === "dedicated" && { Worker: createWorker(load) }),
-    reportError: (error: unknown) => load.reportError(error),
-    addEventListener: addEventListener.bind(global),
-    removeEventListener: removeEventListener.bind(global),
-    dispatchEvent: dispatchEvent.bind(global),
-  };
+    (load.worker?.kind ?? "dedicated") === "dedicated" ? { Worker: createWorker(load) } : {},
+    {
+      reportError: (error: unknown) => load.reportError(error),
+      addEventListener: addEventListener.bind(global),
+      removeEventListener: removeEventListener.bind(global),
+      dispatchEvent: dispatchEvent.bind(global),
+    },
+  ];
   return { globals, closeSockets: closeAll };
 }
 
@@ -144,7 +148,7 @@ export function openScope<T extends PageTarget>(load: PageLoad, node: Runtime, t
   const bindings = new Bindings();
   const global = asGlobalObject(target, load, missing, bindings);
   const { globals, closeSockets } = commonGlobals(load, node, global, missing);
-  Object.assign(target, globals);
+  Object.assign(target, ...globals);
   delayBlobReads(load);
   allowBlobUrls(load.app, load.url.origin);
   node.proc.showsWarningsOfNode = false;

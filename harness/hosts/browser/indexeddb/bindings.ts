@@ -45,7 +45,8 @@ export function method(name: string, required: number, run: Call): Call {
       return forPage(run.apply(this, args));
     },
   };
-  return Object.defineProperty(call!, "length", { value: required });
+  // The length is 0 already, and redefining it is slow.
+  return required === 0 ? call! : Object.defineProperty(call!, "length", { value: required });
 }
 
 const targetMethods = { addEventListener: 2, removeEventListener: 2, dispatchEvent: 1 };
@@ -70,8 +71,9 @@ function makeClass(name: string, members: Members, parent: { readonly prototype:
     return found as unknown as Record<string, Call>;
   };
   const accessor = (key: string, get: Call, set?: Call): void => {
-    const setter = set === undefined ? {} : { set: method(`set ${key}`, 1, set) };
-    Object.defineProperty(prototype, key, { get: method(`get ${key}`, 0, get), ...setter, enumerable: true, configurable: true });
+    const descriptor: PropertyDescriptor = { get: method(`get ${key}`, 0, get), enumerable: true, configurable: true };
+    if (set !== undefined) descriptor.set = method(`set ${key}`, 1, set);
+    Object.defineProperty(prototype, key, descriptor);
   };
   for (const key of [...(members.attributes ?? []), ...(members.settable ?? [])]) {
     function get(this: unknown): unknown {
