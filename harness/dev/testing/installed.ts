@@ -71,6 +71,7 @@ describe("the package", () => {
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/hosts/common/define.js", "harness/report/page/page.js"];
     others.push(
       "harness/workloads/servers/large-values.js",
+      "harness/libraries/happy-dom.cjs",
       "harness/hosts/common/sql-lists.js",
       "harness/hosts/common/maelstrom/node.js",
       "harness/protocol/calls.js",
