@@ -71,7 +71,7 @@ beforeEach(() => {
 });
 
 it("finds the bug in Raft, replays it by its seed, and finds it from vitest", () => {
-  const [run, replay] = follow(blocksFrom("README.md", "scenarios/raft.yaml", 5));
+  const [run, replay] = follow(blocksFrom("README.md", "scenarios/raft.yaml", 6));
   const found = runCommand(project, `${run} --workers 1 # exits with 1`);
   const verdict = found.slice(startOfStory(found, "linearizable")).split("\n\n")[0];
   const size = /^ {4}size .*/m.exec(found)![0];
@@ -99,8 +99,9 @@ it("finds the bug in the chart", () => {
 }, 1_200_000);
 
 it("leads to the results of a compose file, a suite, a CI gate and a replay", () => {
-  const [first, suite, record, gate, ...others] = follow(blocksFrom("README.md", "compose.yaml"));
+  const [first, ...others] = follow(blocksFrom("README.md", "compose.yaml"));
   expect(others).toEqual([]);
+  const [suite, record, gate] = follow(blocksOf("README.md").filter(({ code }) => code.includes("# CI gate")));
   const found = runCommand(project, `${first} --workers 1 # exits with 1`);
   expect(found.replace(/\s+/g, " ")).toMatch(/converges is violated .* db loses power/);
   expectShown("README.md", "disruptions", tableIn(found));

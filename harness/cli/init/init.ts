@@ -72,7 +72,7 @@ Examples:
   seedquake init --app ./chart --app values.yaml
   seedquake init --command "uvicorn app.main:app --port {port}"
   seedquake init mine                   a new project in mine/
-  seedquake init mine --package seedquake-0.13.0.tgz`,
+  seedquake init mine --package seedquake-0.14.0.tgz`,
     )
     .action(async (folder: string, flags: Flags, command: Command) => {
       const advice = namesStack(folder, flags.app ?? []) ? [] : recommendRoutes(folder);
