@@ -144,3 +144,15 @@ it("names the item that a list contains more often than it was submitted", () =>
   expect(describeDuplicate([add(7), add(7)], read(7, 7))).toBeUndefined();
   expect(describeDuplicate([add(7)], read(7, 9, 9))).toBeUndefined();
 });
+
+it.each([
+  [3, "at the same time c2's write x = 2 had been acknowledged."],
+  [9, "c2's write x = 2 was still in progress."],
+])("says whether a concurrent write that returns as event %i had ended before the wrong response", (returned, clause) => {
+  const write = { ...history[1]!, invoked: 0, returned };
+  const read = { ...history[3]!, invoked: 1, returned: 6 };
+  const judgements = [{ check: run.violation!.check, evidence: { core: [0, 1], culprit: 1 } }];
+  expect(headline({ ...run, history: [write, read], judgements } as never, words)?.sentence).toBe(
+    `c1's read x returned 1, although ${clause}`,
+  );
+});

@@ -8,6 +8,7 @@ import { describeFailedTakeover } from "../../run/servers/search-figures.ts";
 import type { NodeResponse } from "../../sim/contract/client-context.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { groupBy } from "../../text/group-by.ts";
+import { listWords } from "../../text/lists.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
 import { count, formatData, formatRoughDuration, visible } from "../words/text.ts";
@@ -84,10 +85,15 @@ function contradictionHeadline(
   const before = others.filter(({ returned }) => returned < culprit.invoked);
   const beside = others.filter((operation) => !before.includes(operation));
   const earlier = mergeEqualPhrases(before, phrase);
-  const together = mergeEqualPhrases(beside, phrase);
+  const pending = beside.filter(({ infoAt, returned }) => (infoAt ?? returned) > culprit.returned);
+  const ended = mergeEqualPhrases(
+    beside.filter((operation) => !pending.includes(operation)),
+    phrase,
+  );
   const clauses = [
     ...(earlier.length === 0 ? [] : [`${describeGap(culprit, before, earlier.length)} ${joinPhrases(earlier)}`]),
-    ...(together.length === 0 ? [] : [`at the same time ${joinPhrases(together)}`]),
+    ...(ended.length === 0 ? [] : [`at the same time ${joinPhrases(ended)}`]),
+    ...(pending.length === 0 ? [] : [describePending(pending, phrase)]),
   ];
   const done = run.history.filter(
     (operation) =>
@@ -152,17 +158,25 @@ function mergeEqualPhrases(operations: readonly RecordedOperation[], phrase: Phr
   return [...equal.values()].map((all) => phrase(all[0]!, "had", all.length));
 }
 
+/** Describes the operations that had not ended when the wrong response arrived. */
+function describePending(operations: readonly RecordedOperation[], phrase: Phrase): string {
+  const named = operations.slice(0, maxNamed).map((operation) => phrase(operation, "pending"));
+  const left = operations.length - named.length;
+  const listed = listWords(left > 0 ? [...named, count(left, "other operation")] : named);
+  return `${listed} ${operations.length === 1 ? "was" : "were"} still in progress`;
+}
+
 /** Lists the last phrases, which explain most, and counts the rest. */
 function joinPhrases(phrases: readonly string[]): string {
   const left = phrases.length - maxNamed;
   return `${left > 0 ? `${left} other operations had ended, then ` : ""}${phrases.slice(-maxNamed).join(", then ")}`;
 }
 
-type Tense = "did" | "had";
+type Tense = "did" | "had" | "pending";
 /** Describes the outcome of an operation, or of `times` equal ones. */
 type Phrase = (operation: RecordedOperation, tense: Tense, times?: number) => string;
 
-/** "c1's read x returned null", "c2's write x = 17 had been acknowledged" */
+/** "c1's read x returned null", "c2's write x = 17 had been acknowledged", "c3's read x (which later returned 17)" */
 function phrases(operations: OperationWords & ResultWords): Phrase {
   return (operation, tense, times = 1) => {
     const { id, client, outcome } = operation;
@@ -171,6 +185,10 @@ function phrases(operations: OperationWords & ResultWords): Phrase {
       times === 1
         ? `${client}'s ${isShort(words) ? words : `"${words}"`}`
         : `${times === 2 ? "two" : times} operations "${words}" of ${client}`;
+    if (tense === "pending") {
+      const later = outcome === "ok" ? responseText(operations, operation) : "ok";
+      return later === "ok" ? asked : `${asked} (which later returned ${quoted(later)})`;
+    }
     const had = tense === "had" ? "had " : "";
     if (outcome === "info") return `${asked} ${had}ended with an unknown outcome`;
     const response = responseText(operations, operation);
