@@ -49,6 +49,11 @@ function listApp(template: string, html: string, hasBug: boolean): string {
   return project;
 }
 
+const idleScenario = (page: string) => ({
+  "a.app.js": `export default { roles: { tab: { page: "${page}" } }, operate: () => 0 };`,
+  "a.yaml": "{ app: ./a.app.js, workload: { counter: { operations: 1, within: 2s } }, check: invariants, faults: [] }",
+});
+
 const routes = [
   ["react-ts", "./index.html"],
   ["react-ts", "./dist/index.html"],
@@ -75,13 +80,27 @@ it.each([
   writeFiles(project, {
     "src/main.js": main,
     "src/late.js": "const delayMs = 100;\n\nsetTimeout(() => self.none.remove(), delayMs);",
-    "a.app.js": 'export default { roles: { tab: { page: "./dist/index.html" } }, operate: () => 0 };',
-    "a.yaml": "{ app: ./a.app.js, workload: { counter: { operations: 1, within: 2s } }, check: invariants, faults: [] }",
+    ...idleScenario("./dist/index.html"),
   });
   build(project);
   const { status, output } = run(project, "a.yaml", "--runs", "1");
   expect(output).toContain("src/late.js:3");
   expect(status).toBe(1);
+});
+
+it("lets user-event type into an empty field after its form has been reset", () => {
+  const project = fromTemplate("vanilla");
+  writeFiles(project, {
+    "src/main.js": `import { userEvent } from "@testing-library/user-event";
+      document.body.innerHTML = "<form><input></form>";
+      const [user, field] = [userEvent.setup({ delay: null }), document.querySelector("input")];
+      await user.type(field, "a");
+      field.form.reset();
+      await user.type(field, "b");
+      throw new Error(\`typed <\${field.value}>\`);`,
+    ...idleScenario("./index.html"),
+  });
+  expect(run(project, "a.yaml", "--runs", "1").output).toContain("<b>");
 });
 
 it.each(["react-ts", "vue"])("init gives the template %s a scenario that passes", (template) => {

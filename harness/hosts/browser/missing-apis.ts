@@ -31,7 +31,7 @@ function sentenceFor(api: string, line?: string): string {
 }
 
 /** The APIs that store or send data, and that all current browsers have. Without one, a page runs a fallback that none of its users runs. */
-const dataApis: ReadonlySet<string> = new Set(["cookieStore", ...["RTCPeerConnection", "RTCDataChannel", "WebTransport"]]);
+const dataApis: ReadonlySet<string> = new Set(["cookieStore", "RTCPeerConnection", "RTCDataChannel", "WebTransport"]);
 
 const fullName = (owner: string, name: string): string => (owner === "window" ? name : `${owner}.${name}`);
 
@@ -60,6 +60,12 @@ function pageLacking(name: PropertyKey): AppProcess | undefined {
   return proc !== undefined && typeof name === "string" && ofProcess.has(proc) && isStandard("window", name) ? proc : undefined;
 }
 
+/** In a page with a DOM, a name that is no other global variable is that of an element. */
+function elementNamed(name: PropertyKey): unknown {
+  const proc = currentProcess();
+  return proc !== undefined && typeof name === "string" ? ofProcess.get(proc)?.namedElement?.(name) : undefined;
+}
+
 /**
  * Until the run ends, each missing global is a variable without a value in pages, whose reads can be seen. There are about a thousand, so
  * they are not defined one by one. V8 looks for an unknown variable in the prototypes of the global object, and finds a proxy there.
@@ -68,10 +74,10 @@ export function watchMissingGlobals(): void {
   const prototype = Object.getPrototypeOf(globalThis) as object;
   const base = Object.getPrototypeOf(prototype) as object;
   const watcher = new Proxy(base, {
-    has: (_, name) => name in base || pageLacking(name) !== undefined,
+    has: (_, name) => name in base || pageLacking(name) !== undefined || elementNamed(name) !== undefined,
     get(_, name, receiver) {
       const proc = pageLacking(name);
-      return proc === undefined ? (Reflect.get(base, name, receiver) as unknown) : readGlobal(proc, String(name));
+      return proc === undefined ? (Reflect.get(base, name, receiver) ?? elementNamed(name)) : readGlobal(proc, String(name));
     },
     set: (_, name, value, receiver) =>
       pageLacking(name)?.published.set(name, value) !== undefined || Reflect.set(base, name, value, receiver),
@@ -98,6 +104,8 @@ function hideFromPages(name: string): void {
 }
 
 export class MissingApis {
+  /** Set for a page with a DOM. Returns the element that has this id or name, if there is one. */
+  namedElement: ((name: string) => unknown) | undefined;
   private readonly app: AppProcess;
   /** By the full name of an absent API: its last name, and an error with the stack of its latest read. The latest comes last. */
   private readonly reads = new Map<string, { readonly name: string; readonly place: Error }>();

@@ -38,8 +38,8 @@ export const simulationCodes = {
   "dom-limit": {
     class: "lacking",
     means:
-      "In a run with a violation, a page has needed a layout, a canvas or an image, or the simulated DOM has thrown an error.",
-    place: "the API, or `error`",
+      "In a run with a violation, a page has needed a layout, a canvas, an image or a CSS animation, or the simulated DOM has thrown an error.",
+    place: "the API, the event, or `error`",
     needsViolation: true,
   },
   "absent-feature": {

@@ -79,6 +79,8 @@ export function hasListener(target: PageTarget, type: string): boolean {
 export function adoptTargets(prototype: object, identify: (target: object) => object): void {
   const states = new WeakMap<object, TargetState>();
   Object.defineProperty(prototype, stateKey, {
+    // The proxy of a form copies it to its target, and could not list its keys otherwise.
+    configurable: true,
     get(this: object) {
       const target = identify(this);
       return states.get(target) ?? states.set(target, { listeners: new Listeners(), parent: undefined }).get(target);

@@ -1,5 +1,6 @@
 /** Pages that are HTML files. */
 
+import { createRequire } from "node:module";
 import { expect, it, vi } from "vitest";
 import { domFiles, domLines } from "../../../dev/testing/browser/probes/dom.ts";
 import { type PageRun, runPage, runPages } from "../testing/pages.ts";
@@ -19,6 +20,8 @@ const outcomeOf = async (options: PageRun): Promise<string> =>
     ({ run: { trace: _, ...result } }) => JSON.stringify(result),
     (error: Error) => error.message,
   );
+
+const laterError = 'setTimeout(() => { throw new Error("still waiting"); }, 100);';
 
 it("does what Chromium does", async () => {
   const { lines } = await runPage({ page: "", role: { page: "./index.html" }, files: domFiles });
@@ -59,14 +62,18 @@ it("keeps visibility, storage events and the simulated clock", async () => {
 
 it("gives the values of CSS modules and of variables in the HTML, and serves no hidden file", async () => {
   const page = `import styles from "./a.module.css";
-    console.log(styles.big, document.querySelector("p").textContent);
+    console.log(styles.big, document.querySelector("p").textContent, inline);
     for (const path of ["/", "/.env"]) console.log((await fetch(path)).headers.get("content-type"));`;
   const server = 'import http from "node:http"; http.createServer((_, response) => response.end()).listen(3000);';
   const files = { "a.module.css": ".big { margin: 0.5em }", ".env": "VITE_NAME=list" };
   const { lines } = await runPage(
-    withHtml(`await new Promise((done) => setTimeout(done, 500)); ${page}`, "<p>%VITE_NAME%</p>", { files, server }),
+    withHtml(
+      `await new Promise((done) => setTimeout(done, 500)); ${page}`,
+      '<p>%VITE_NAME%</p><script>var inline = "%VITE_NAME%";</script>',
+      { files, server },
+    ),
   );
-  expect(lines("tab")).toEqual(["big list", "text/html", "null"]);
+  expect(lines("tab")).toEqual(["big list list", "text/html", "null"]);
 });
 
 it.each([
@@ -78,11 +85,32 @@ it.each([
   ["a frame", "", '<iframe src="/frame"></iframe>', "has an iframe for https://app.test/frame"],
   ["a missing method", "document.body.showPopover();", "", "needs HTMLElement.showPopover"],
   ["a layout", 'if (document.body.offsetHeight === 0) throw new Error("no rows");', "", "has no layout"],
+  ...[
+    ["transitionend", 'document.body.addEventListener("transitionend", () => {});', ""],
+    ["animationend", 'window.onanimationend = () => {}; document.querySelector("p").className = "out";', "<p></p>"],
+    ["load", "", '<img src="/a.png" onload="show()">'],
+    ["canplay", 'const video = document.createElement("video"); video.oncanplay = () => {}; video.src = "/a.mp4";', ""],
+  ].map(([type, page, body]) => [`the event ${type}`, `${page} ${laterError}`, body!, `waits for the event ${type}`]),
+  ["a ResizeObserver", `new ResizeObserver(() => {}).observe(document.body); ${laterError}`, "", "uses ResizeObserver"],
   ["an error of the library", 'document.querySelector("p::");', "", "the simulated DOM has thrown"],
 ])("blames no page for %s", async (_, page, body, message) => {
   const outcome = await outcomeOf(withHtml(page, body));
   expect(outcome).toContain(message);
   expect(outcome).not.toContain('"violation":{');
+});
+
+it.each([
+  ["<img src='/a.png' />", false],
+  ["<img src='/a.png' onLoad={() => {}} />", true],
+  ["<p onAnimationEnd={() => {}} />", true],
+])("tells React's own listeners from those of %s", async (element, isWaiting) => {
+  const [client, runtime] = ["react-dom/client", "react/jsx-runtime"].map((name) => createRequire(import.meta.url).resolve(name));
+  const app = `import { createRoot } from ${JSON.stringify(client)};
+    createRoot(document.querySelector("div")).render(${element});
+    document.body.animate({ opacity: 0 }, 1000).cancel();`;
+  const more = { files: { "app.jsx": app }, role: { replace: { "react/jsx-runtime": runtime } } };
+  const outcome = await outcomeOf(withHtml(`import "./app.jsx"; ${laterError}`, "<div></div>", more));
+  expect([outcome.includes("waits for the event"), outcome.includes('"violation":{')]).toEqual([isWaiting, !isWaiting]);
 });
 
 it("passes a page that only measures an element, and blames one that throws", async () => {

@@ -8,7 +8,10 @@
 
 import { defineHandlers } from "../../nodejs/events.ts";
 import { adoptTargets, dispatchAlong, entryOf } from "../apis/events.ts";
-import type { Library, Loose } from "./library.ts";
+import { intercept, type Library, type Loose } from "./library.ts";
+
+/** Returns the value of an expression in the page. */
+type Evaluate = (code: string) => Loose;
 
 const withDefaultAction = "a[href], area[href], button, input, label, select, summary, textarea";
 
@@ -16,13 +19,29 @@ function handlerNamesOf(type: Loose): string[] {
   return Object.getOwnPropertyNames(type).flatMap((name) => (/^on[a-z]+$/.test(name) ? name.slice(2) : []));
 }
 
-/** `base`: what the nodes inherit from. `evaluate` returns the value of an expression in the page. */
-export function joinEvents(
-  { inner, keys, targetPrototype }: Library,
-  window: Loose,
-  base: object,
-  evaluate: (code: string) => Loose,
-): void {
+function compileHandler(evaluate: Evaluate, element: Loose, code: string): (event: Event) => unknown {
+  const text = `function (event) { with (document) with (this.form ?? {}) with (this) { ${code}\n} }`;
+  return (event) => evaluate(text).call(element, event);
+}
+
+/** Handlers such as `onload` of the body, as attributes or as properties, are those of the window. */
+function forwardHandlers({ inner, keys }: Library, window: Loose, evaluate: Evaluate): void {
+  const { prototype } = inner.HTMLBodyElement;
+  const names = [...handlerNamesOf(prototype), "blur", "error", "focus", "load", "resize", "scroll"].map((type) => `on${type}`);
+  for (const name of names)
+    Object.defineProperty(prototype, name, {
+      configurable: true,
+      get: () => window[name],
+      set: (handler: unknown) => Reflect.set(window, name, handler),
+    });
+  intercept(prototype, keys.onSetAttribute, (body, [{ name, value }]) => {
+    if (names.includes(name) && body.ownerDocument === inner.document) window[name] = compileHandler(evaluate, body, value);
+  });
+}
+
+/** `base`: what the nodes inherit from. */
+export function joinEvents(library: Library, window: Loose, base: object, evaluate: Evaluate): void {
+  const { inner, keys, targetPrototype } = library;
   const { document } = inner;
   const identify = (target: Loose): Loose => target[keys.proxy] ?? target;
   let [current, finished]: (Event | undefined)[] = [];
@@ -42,7 +61,7 @@ export function joinEvents(
   function handlerOf(target: Loose, name: string): unknown {
     const code = target.nodeType === 1 ? target.getAttribute(name) : null;
     if (target[name] || !code) return target[name];
-    return (event: Event) => evaluate(`function (event) { with (this.form ?? {}) with (this) { ${code}\n} }`).call(target, event);
+    return compileHandler(evaluate, target, code);
   }
 
   function activate(path: readonly Loose[], event: Event): void {
@@ -88,6 +107,7 @@ export function joinEvents(
     { prototype: window },
     handlerNamesOf(inner).filter((name) => !(`on${name}` in window)),
   );
+  forwardHandlers(library, window, evaluate);
   Object.defineProperty(window, "event", { get: () => current, configurable: true });
   // The simulation fires the events of loading itself.
   inner[keys.readyStateManager].destroy();

@@ -12,11 +12,14 @@ import { serveFilesOf } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import { isStandard } from "../standard-names.ts";
 import { runPlainScript } from "../workers/plain-script.ts";
+import { watchAwaitedEvents } from "./awaited-events.ts";
+import { correctLibrary } from "./corrections.ts";
 import { joinEvents } from "./events.ts";
 import { type Library, type Loose, openLibrary } from "./library.ts";
-import { noteLack, watchLimits } from "./limits.ts";
+import { watchLimits } from "./limits.ts";
 import { typesLacking } from "./member-names.ts";
 import { joinNavigation } from "./navigation.ts";
+import { parseDocument } from "./parse.ts";
 
 /** The library has further globals, which either do nothing or bypass the simulation. They stay missing. */
 const ofLibrary = `Animation AnimationEvent AnimationTimeline Attr CharacterData ClipboardEvent Comment CustomElementRegistry
@@ -63,11 +66,16 @@ function globalsOf(library: Library, window: object): Record<string, unknown> {
   return { ...globals, ...events, frames: window, length: 0, FormData: createFormData(library) };
 }
 
+const formNamed = (document: Loose, name: string): unknown =>
+  [...document.forms].find((form) => form.getAttribute("name") === name);
+
 /** A prototype for all nodes, which notes the reads of standard members that the library lacks. */
 function watchMembers({ inner }: Library, missing: MissingApis, base: object): object {
   return new Proxy(Object.create(base) as object, {
     get(target, name, node) {
       if (typeof name === "string" && !(name in target)) {
+        const form = node === inner.document ? formNamed(node, name) : undefined;
+        if (form !== undefined) return form;
         if (node === inner.document) missing.noteRead("document", name);
         else for (const type of typesLacking(name)) if (node instanceof inner[type]) missing.noteAbsent(type, name);
       }
@@ -103,20 +111,17 @@ export function openDom(load: PageLoad, window: Loose, missing: MissingApis, pag
     return window.__handler;
   };
   joinEvents(library, window, watchMembers(library, missing, window.EventTarget.prototype), evaluate);
+  correctLibrary(library);
+  missing.namedElement = (name) => document.getElementById(name) ?? formNamed(document, name);
   joinNavigation(load, library, reload);
   Object.defineProperty(document, "readyState", { value: "loading", writable: true, configurable: true });
   equipDocument(document, load, window);
   Object.assign(window, globalsOf(library, window));
   const start = (): void => {
-    const { env } = load.app;
     serveFilesOf(load.app, load.site!);
-    document.write(page.html.replace(/%(\w+)%/g, (text, name: string) => env[name] ?? text));
     watchLimits(load, library, window);
-    for (const script of page.scripts)
-      if ("url" in script)
-        noteLack(load, `has a script element for ${script.url}, which is no file of the project and does not run`);
-      else load.app.attempt(() => void run(script.text, script.file));
-    document.readyState = "interactive";
+    watchAwaitedEvents(library, window);
+    parseDocument(load, library, page, run);
   };
   return { document, location, start };
 }

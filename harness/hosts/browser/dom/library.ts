@@ -88,3 +88,17 @@ export function openLibrary(window: Loose, href: string): Library {
   const inner = new GlobalWindow({ url: href, console, settings });
   return { inner, keys, targetPrototype: EventTarget.prototype, frame: new WindowBrowserContext(inner).getBrowserFrame() };
 }
+
+/** Calls `before` ahead of each call of a method or a getter. */
+export function intercept(prototype: object, name: PropertyKey, before: (target: Loose, args: Loose[]) => void): void {
+  let holder = prototype;
+  while (!Object.hasOwn(holder, name)) holder = Object.getPrototypeOf(holder);
+  const descriptor = Object.getOwnPropertyDescriptor(holder, name)!;
+  const kind = descriptor.get === undefined ? "value" : "get";
+  const original = descriptor[kind];
+  function intercepted(this: unknown, ...args: unknown[]): unknown {
+    before(this, args);
+    return original.apply(this, args);
+  }
+  Object.defineProperty(prototype, name, { ...descriptor, [kind]: intercepted });
+}

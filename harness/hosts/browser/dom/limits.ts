@@ -9,7 +9,7 @@
 import { recordObservation } from "../../machine/observed.ts";
 import { noteRefusal } from "../../nodejs/builtins/refused.ts";
 import type { PageLoad } from "../page-load.ts";
-import { type Library, type Loose, libraryFile } from "./library.ts";
+import { intercept, type Library, type Loose, libraryFile } from "./library.ts";
 
 const sizes = ["offsetWidth", "offsetHeight", "offsetTop", "offsetLeft", "clientWidth", "clientHeight"];
 
@@ -17,25 +17,12 @@ const sizes = ["offsetWidth", "offsetHeight", "offsetTop", "offsetLeft", "client
 const ofLayout: Readonly<Record<string, readonly string[]>> = {
   Element: ["getBoundingClientRect", "getClientRects", "scrollWidth", "scrollHeight"],
   HTMLElement: sizes,
+  HTMLImageElement: ["naturalWidth", "naturalHeight"],
   Range: ["getBoundingClientRect", "getClientRects"],
   Document: ["elementFromPoint"],
   IntersectionObserver: ["observe"],
   ResizeObserver: ["observe"],
 };
-
-/** Calls `before` ahead of each call of a method or a getter. */
-function intercept(prototype: object, name: PropertyKey, before: (target: Loose, args: Loose[]) => void): void {
-  let holder = prototype;
-  while (!Object.hasOwn(holder, name)) holder = Object.getPrototypeOf(holder);
-  const descriptor = Object.getOwnPropertyDescriptor(holder, name)!;
-  const kind = descriptor.get === undefined ? "value" : "get";
-  const original = descriptor[kind];
-  function intercepted(this: unknown, ...args: unknown[]): unknown {
-    before(this, args);
-    return original.apply(this, args);
-  }
-  Object.defineProperty(prototype, name, { ...descriptor, [kind]: intercepted });
-}
 
 /** Whether a browser runs a script element with this `type`. */
 export const isScriptType = (type: string | null | undefined): boolean =>
@@ -47,7 +34,7 @@ export function noteLack({ app }: PageLoad, what: string): void {
 }
 
 /** `what` follows "the page". */
-function noteLimit(api: string, what: string): void {
+export function noteLimit(api: string, what: string): void {
   recordObservation("absent-feature", `what a page does with ${api}, which does nothing in the simulated browser`, { item: api });
   recordObservation("dom-limit", `the page ${what}`, { place: api });
 }
@@ -78,8 +65,9 @@ function watchErrors({ app }: PageLoad, { inner }: Library): void {
       place: "error",
     });
   inner.DOMException = new Proxy(DOMException, {
-    construct(type, args: [string]) {
-      note(args[0]);
+    construct(type, args: [string, string?]) {
+      // A browser rejects the promise of a cancelled animation in the same way.
+      if (args[1] !== "AbortError") note(args[0]);
       return new type(...args);
     },
   });
@@ -90,21 +78,16 @@ function watchErrors({ app }: PageLoad, { inner }: Library): void {
   };
 }
 
-/** Call it when the page's HTML has been parsed, whose scripts are in its bundle. */
+/** Call it before the page's HTML is parsed. */
 export function watchLimits(load: PageLoad, library: Library, window: object): void {
   const { inner, keys } = library;
   const lack = (what: string): void => noteLack(load, what);
   watchRendering(library, window);
   watchErrors(load, library);
-  intercept(inner.HTMLScriptElement.prototype, keys.connectedToDocument, (script) => {
-    if (script[keys.disableEvaluation] || !isScriptType(script.getAttribute("type"))) return;
-    lack(`adds a script element${script.src && ` for ${script.src}`}, which the simulated browser does not run`);
-  });
   const noteFrame = ({ src }: Loose): void => {
     if (src !== "" && src !== "about:blank") lack(`has an iframe for ${src}, which the simulated browser does not load`);
   };
   intercept(inner.HTMLIFrameElement.prototype, keys.connectedToDocument, noteFrame);
-  for (const frame of inner.document.querySelectorAll("iframe")) noteFrame(frame);
   // A style sheet has no effect, but a script may wait for it. The library fires `load` before a listener can have been added.
   const { dispatchEvent } = inner.HTMLLinkElement.prototype;
   inner.HTMLLinkElement.prototype.dispatchEvent = function (this: unknown, event: Event): boolean {

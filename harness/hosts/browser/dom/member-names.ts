@@ -2,8 +2,7 @@
 
 const lacking: Readonly<Record<string, string>> = {
   DocumentFragment: "moveBefore",
-  Element: `ariaActiveDescendantElement ariaBusy ariaChecked ariaCurrent ariaDescription ariaDisabled ariaExpanded ariaHasPopup
-    ariaHidden ariaInvalid ariaLabel ariaLive ariaModal ariaNotify ariaPressed ariaSelected ariaValueNow ariaValueText assignedSlot
+  Element: `ariaActiveDescendantElement ariaNotify assignedSlot
     computedStyleMap moveBefore part requestFullscreen requestPointerLock scrollIntoViewIfNeeded setHTML setHTMLUnsafe
     startViewTransition webkitMatchesSelector`,
   HTMLButtonElement: "command commandForElement",
@@ -18,6 +17,11 @@ const lacking: Readonly<Record<string, string>> = {
   Node: "isDefaultNamespace lookupNamespaceURI lookupPrefix",
   ShadowRoot: "elementFromPoint elementsFromPoint getSelection setHTML styleSheets",
 };
+
+/** Those that only reflect an attribute. They are added, because the glue may find an element by that attribute. */
+export const ariaMembers: readonly string[] =
+  `ariaBusy ariaChecked ariaCurrent ariaDescription ariaDisabled ariaExpanded ariaHasPopup
+  ariaHidden ariaInvalid ariaLabel ariaLive ariaModal ariaPressed ariaSelected ariaValueNow ariaValueText`.split(/\s+/);
 
 const byMember = new Map<string, string[]>();
 for (const [type, members] of Object.entries(lacking))

@@ -4,21 +4,30 @@ export const domFiles: Readonly<Record<string, string>> = {
   "index.html": `<!doctype html>
     <html><head><title>Probe</title>
       <script>var fromInline = document.readyState; function greet(text) { console.log("attribute", text); }</script>
+      <script defer src="/deferred.js"></script>
       <script src="/classic.js"></script>
+      <script id="head">console.log("head", String(document.body), document.currentScript.id);</script>
       <script type="application/json">{ "isData": true }</script>
       <script type="module">console.log("inline module", (function () { return this; })() === undefined);</script>
-    </head><body>
-      <form><input name="item" value="a" /><label><input type="checkbox" name="done" /><b>done</b></label><button><i>Add</i></button></form>
+    </head><body onload="greet('load')">
+      <form name="entry"><input name="item" value="a" /><label><input type="checkbox" name="done" /><b>done</b></label><button><i>Add</i></button></form>
       <a href="/other"><u>link</u></a><p onclick="greet(this.localName)"></p><details><summary>more</summary></details>
-      <script type="module" src="/main.js"></script>
+      <script>const late = [document.querySelector("p").localName, String(document.getElementById("last"))];</script>
+      <script type="module" src="/main.js"></script><hr id="last">
     </body></html>`,
   "public/classic.js": "let fromFile = fromInline;",
+  "public/deferred.js": 'console.log("deferred", late.join(), document.readyState, last.localName);',
   "public/data.json": '{ "public": true }',
   "main.js": `const $ = (selector) => document.querySelector(selector);
     const log = (...values) => console.log(values.join(" "));
     const next = (target, type) => new Promise((resolve) => target.addEventListener(type, resolve, { once: true }));
     log("classic", window.fromInline, fromFile, document.readyState, document.title);
     log("identity", $("p").ownerDocument === document, document.defaultView === window, $("p") instanceof EventTarget);
+    log("named", last === $("hr"), window.last === last, entry === $("form"), document.entry === entry, typeof none, Array.isArray(Object.keys(entry)));
+    last.ariaLabel = "line";
+    log("aria", last.getAttribute("aria-label"));
+    addEventListener("unhandledrejection", () => log("unhandled"));
+    last.animate({ opacity: 0 }, 1000).cancel();
     const order = [];
     for (const [name, target] of Object.entries({ window, document, body: document.body, p: $("p") }))
       for (const capture of [false, true])
@@ -58,14 +67,19 @@ export const domFiles: Readonly<Record<string, string>> = {
       log("back", location.pathname, (await next(window, "popstate")).state.n, location.pathname);
       location.hash = "top";
       log("hash", (await next(window, "hashchange")).newURL);
+      log("animation", (await last.animate({ opacity: 0 }, 20).finished).playState);
       log("end");
     });`,
 };
 
 export const domLines: readonly string[] = [
+  "head null head",
+  "deferred p,null interactive hr",
   "inline module true",
   "classic loading loading interactive Probe",
   "identity true true true",
+  "named true true true true undefined true",
+  "aria line",
   "phases window1true,document1true,body1true,p2true,p2true,body3true,document3true,window3true",
   "attribute p",
   "submit button item=a&done=on",
@@ -77,9 +91,11 @@ export const domLines: readonly string[] = [
   "cookie a=1 visible",
   "connected",
   "mutation 1",
+  "attribute load",
   'load complete { "public": true }',
   "route /list/2 https://app.test/list/2",
   "back /list/2 1 /list/1",
   "hash https://app.test/list/1#top",
+  "animation finished",
   "end",
 ];
