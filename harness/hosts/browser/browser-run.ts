@@ -7,6 +7,7 @@ import type { BrowserStrike, Browsers } from "../../sim/model/pages.ts";
 import { simulateBlobUrls } from "./apis/blob-urls.ts";
 import { type BrowserCrash, writeBackUs } from "./disk.ts";
 import { watchMissingGlobals } from "./missing-apis.ts";
+import { simulateRedirects } from "./network/redirect.ts";
 import { type Neighbour, Profile, type RunningWorker, type TabSlot } from "./profile.ts";
 import type { TabEnding, WorkerKind } from "./tab.ts";
 
@@ -40,6 +41,7 @@ export class BrowserRun implements Browsers {
     cluster.browsers = this;
     watchMissingGlobals();
     simulateBlobUrls();
+    simulateRedirects();
     if (cluster.lives === undefined) return;
     cluster.lives.profileOf = (node) => this.tabs.get(node)?.profile.name;
     cluster.lives.reopen = () => this.reopen();

@@ -2,9 +2,10 @@
 
 import { types } from "node:util";
 import { refuse } from "../nodejs/builtins/refused.ts";
+import { FileSystemHandle } from "./opfs/handles.ts";
 
-/** Node.js 20 turns a File into a Blob. */
-const losesFiles = !(structuredClone(new File([], "")) instanceof File);
+/** Node.js 20 turns a File into a Blob, and a DOMException into an empty object. */
+const losesObjects = [new File([], ""), new DOMException()].some((one) => !(structuredClone(one) instanceof one.constructor));
 
 /** Throws a DataCloneError for a function, for example. */
 export function clone(value: unknown): unknown {
@@ -13,7 +14,7 @@ export function clone(value: unknown): unknown {
   if (plain !== notPlain) return plain;
   const copy: unknown = structuredClone(value);
   refusePlatformObjects(value, new Set());
-  return losesFiles ? restoreFiles(value, copy, new Map()) : copy;
+  return losesObjects ? restoreLost(value, copy, new Map()) : copy;
 }
 
 /**
@@ -28,7 +29,7 @@ export function cloneWithTransfer(value: unknown, transfer: readonly object[], p
   const given = ports.size === 0 ? value : substitute(value, new Map<unknown, unknown>(standIns));
   refusePlatformObjects(given, new Set());
   const [copy, ...copiedStandIns] = structuredClone([given, ...standIns.values()], { transfer: transfer as ArrayBuffer[] });
-  const restored = losesFiles ? restoreFiles(given, copy, new Map()) : copy;
+  const restored = losesObjects ? restoreLost(given, copy, new Map()) : copy;
   const successors = [...ports.values()].map((port, index) => [copiedStandIns[index], port] as const);
   return ports.size === 0 ? restored : substitute(restored, new Map<unknown, unknown>(successors));
 }
@@ -57,7 +58,8 @@ function refusePlatformObjects(value: unknown, seen: Set<unknown>): void {
     (one) => value instanceof one,
   );
   if (type !== undefined) throw new DOMException(`${type.name} object could not be cloned.`, "DataCloneError");
-  if (/ FileSystem(?:File|Directory)Handle]/.test(Object.prototype.toString.call(value)))
+  // A browser can clone it, so an error would blame the page.
+  if (value instanceof FileSystemHandle)
     refuse("the simulated browser cannot clone a handle of OPFS; pass the file's path, and open the file again");
   // The properties of an error, a file or a key are not copied.
   if (Object.prototype.toString.call(value).search(/ (?:Object|Array|Map|Set)]/) < 0) return;
@@ -90,19 +92,31 @@ function copyPlain(value: unknown, seen: Set<unknown>): unknown {
   return copy;
 }
 
-/** Puts the files of `original` back into arrays, objects and the values of maps. It calls no getter a second time. */
-function restoreFiles(original: unknown, copy: unknown, restored: Map<unknown, unknown>): unknown {
+/** The copy of an object that Node.js 20 does not copy as a browser does. Undefined for any other. */
+function copyOfLost(original: object, copy: object): object | undefined {
+  if (original instanceof File) return copy instanceof File ? copy : new File([original], original.name, original);
+  return original instanceof DOMException ? new DOMException(original.message, original.name) : undefined;
+}
+
+/** Puts such objects back into arrays, objects, maps, sets and the causes of errors. It calls no getter a second time. */
+function restoreLost(original: unknown, copy: unknown, restored: Map<unknown, unknown>): unknown {
   if (typeof copy !== "object" || typeof original !== "object" || copy === null || original === null) return copy;
   if (restored.has(copy)) return restored.get(copy);
-  const result = original instanceof File ? new File([original], original.name, original) : copy;
-  restored.set(copy, result);
+  const lost = copyOfLost(original, copy);
+  restored.set(copy, lost ?? copy);
+  if (lost !== undefined) return lost;
   if (copy instanceof Map && original instanceof Map) {
-    for (const [key, part] of copy) copy.set(key, restoreFiles(original.get(key), part, restored));
-  } else if (Array.isArray(copy) || Object.getPrototypeOf(copy) === Object.prototype) {
-    for (const [key, part] of Object.entries(copy)) {
+    for (const [key, part] of copy) copy.set(key, restoreLost(original.get(key), part, restored));
+  } else if (copy instanceof Set && original instanceof Set) {
+    const [originals, parts] = [[...original], [...copy]];
+    copy.clear();
+    for (const [i, part] of parts.entries()) copy.add(restoreLost(originals[i], part, restored));
+  } else if (copy instanceof Error || Array.isArray(copy) || Object.getPrototypeOf(copy) === Object.prototype) {
+    for (const key of copy instanceof Error ? ["cause"] : Object.keys(copy)) {
+      const part: unknown = Reflect.get(copy, key);
       if (typeof part === "object")
-        Reflect.set(copy, key, restoreFiles(Object.getOwnPropertyDescriptor(original, key)?.value, part, restored));
+        Reflect.set(copy, key, restoreLost(Object.getOwnPropertyDescriptor(original, key)?.value, part, restored));
     }
   }
-  return result;
+  return copy;
 }

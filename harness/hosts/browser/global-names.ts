@@ -21,7 +21,7 @@ export const sharedWithNode = [
 export const hiddenGlobals = ["process", "Buffer", "setImmediate", "clearImmediate", "Navigator"];
 
 /** The same for standard APIs. They are no variables of a module, so that their use can be seen. */
-export const hiddenClasses = ["PerformanceObserver", "URLPattern"];
+export const hiddenClasses = ["PerformanceObserver", "SharedArrayBuffer", "URLPattern"];
 
 /** Those of pages and of workers. */
 const scopeGlobals: readonly string[] = [

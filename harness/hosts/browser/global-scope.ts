@@ -20,6 +20,7 @@ import { ProfileDatabases } from "./indexeddb/databases.ts";
 import { MissingApis } from "./missing-apis.ts";
 import { createEventSource } from "./network/event-source.ts";
 import { createFetch } from "./network/fetch.ts";
+import { setRedirectBase } from "./network/redirect.ts";
 import { createWebSocket } from "./network/websocket.ts";
 import { createXhr } from "./network/xhr.ts";
 import { createOpfs } from "./opfs/handles.ts";
@@ -108,7 +109,7 @@ function createIndexedDb(load: PageLoad): Record<string, unknown> {
 function commonGlobals(load: PageLoad, node: Runtime, global: PageTarget, missing: MissingApis) {
   const ofNode = node.variables as Readonly<Record<string, unknown>>;
   const service = joinServiceWorkers(load, missing);
-  const { fetch, Request, sendBeacon } = createFetch(load, node.builtin, global, service.intercept);
+  const { fetch, request, Request, sendBeacon } = createFetch(load, node.builtin, global, service.intercept);
   const { WebSocket, closeAll } = createWebSocket(load, node.builtin);
   const opfs = createOpfs(load, load.worker?.kind === "dedicated");
   const { addEventListener, removeEventListener, dispatchEvent } = PageTarget.prototype;
@@ -120,7 +121,7 @@ function commonGlobals(load: PageLoad, node: Runtime, global: PageTarget, missin
     service.globals,
     createCaches(load, fetch),
     { fetch, Request, WebSocket, EventSource: createEventSource(load, fetch) },
-    load.worker?.kind === "service" ? {} : createXhr(load, fetch),
+    load.worker?.kind === "service" ? {} : createXhr(load, request),
     createFileReader(load),
     opfs.globals,
     eventClasses,
@@ -151,6 +152,7 @@ export function openScope<T extends PageTarget>(load: PageLoad, node: Runtime, t
   Object.assign(target, ...globals);
   delayBlobReads(load);
   allowBlobUrls(load.app, load.url.origin);
+  setRedirectBase(load.app, load.url);
   node.proc.showsWarningsOfNode = false;
   const scriptHost: ScriptHost = {
     proc: node.proc,

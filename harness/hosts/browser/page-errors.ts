@@ -1,5 +1,6 @@
 /** Errors that a page does not catch. As in a browser they end nothing: the page gets an event, and the run a fact. */
 
+import { inspect } from "node:util";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import { shortened } from "../../text/data.ts";
 import { observeSurvivedError } from "../machine/crash-reports.ts";
@@ -23,9 +24,16 @@ function meaningOf(error: unknown): unknown {
   }
 }
 
-function describe(error: unknown): string {
+/** One line for any thrown value. An object without a text of its own is shown with its fields. */
+export function describeThrown(thrown: unknown): string {
   try {
-    return shortened(String(meaningOf(error)).trim().split("\n", 1)[0]!, 200);
+    const value = meaningOf(thrown);
+    const isPlain =
+      typeof value === "object" && value !== null && [undefined, Object.prototype.toString].includes(value.toString);
+    const text = isPlain
+      ? inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true, customInspect: false })
+      : String(value);
+    return shortened(text.trim().split("\n", 1)[0]!, 200);
   } catch {
     return "an object";
   }
@@ -65,7 +73,7 @@ export function handleErrors(
   app.uncaught = (error, isRejection) => {
     if (error instanceof CannotHostError || missing.blameUncaught(error)) return true;
     blameLack(app, error);
-    const message = describe(error);
+    const message = describeThrown(error);
     const line = lineOfError(error);
     const init = fieldsOf(message, line);
     // A listener for errors that throws is not called again for its own error.

@@ -51,6 +51,8 @@ export class PageLoad implements Neighbour {
   isUnloaded = false;
   /** The bundle of the page, with its workers. A worker has that of the page which has named its script. */
   site: Code | undefined;
+  /** Set if a service worker gets the request for this page, whose script waits until then. */
+  navigation: Promise<void> | undefined;
   /** Gets an error that a worker of this scope has not handled, and calls `report` unless this scope handles it. */
   onWorkerError: (init: Readonly<Record<string, unknown>>, report: () => void) => void = (_, report) => report();
   /** Called in a task after each change of `isHidden` or `isOnline`. */

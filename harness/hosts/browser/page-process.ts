@@ -116,6 +116,13 @@ export class PageProcess extends NodeProcess {
     const window = openWindow(load, node, () => this.leave({ how: "reload" }, true));
     this.window = window;
     load.machine.ctx.noteLife(load.isHidden ? "hidden" : "shown");
+    const run = (): unknown => this.runScript(window, version);
+    return load.navigation === undefined ? run() : load.navigation.then(run);
+  }
+
+  private runScript(window: PageWindow, version: Version): unknown {
+    const { load } = this;
+    const { slot } = load;
     const hasVersions = this.run.cluster.versions !== undefined;
     const what = hasVersions ? `the ${version} version of the page` : "the page";
     load.state("page-load", () => ({
@@ -126,7 +133,7 @@ export class PageProcess extends NodeProcess {
     slot.isOpen = true;
     window.finishLoading();
     window.parseHtml();
-    return runBundle(program.code(), window.scriptHost);
+    return runBundle(load.site!, window.scriptHost);
   }
 
   /** No tab runs when a browser loses its writes, so the first one that loads afterwards states that. */

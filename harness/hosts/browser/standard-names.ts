@@ -1,5 +1,6 @@
 /**
  * What Chromium 156 has and a simulated page lacks on Node.js 20, apart from event handlers such as `onclick`.
+ * `SharedArrayBuffer` is among them, although Chromium has it only in a page with cross-origin isolation.
  * dev/testing/browser/names.browser.ts compares these lists with the installed Chromium, and prints the names to add.
  */
 
@@ -102,7 +103,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     SVGTextContentElement SVGTextElement SVGTextPathElement SVGTextPositioningElement SVGTitleElement SVGTransform SVGTransformList
     SVGUnitTypes SVGUseElement SVGViewElement Sanitizer Scheduler Scheduling Screen ScreenDetailed ScreenDetails ScreenOrientation
     ScriptProcessorNode ScrollTimeline SecurityPolicyViolationEvent Selection Sensor SensorErrorEvent Serial SerialPort
-    ShadowRoot SnapEvent SourceBuffer SourceBufferList
+    ShadowRoot SharedArrayBuffer SnapEvent SourceBuffer SourceBufferList
     SpeechGrammar SpeechGrammarList SpeechRecognition SpeechRecognitionErrorEvent SpeechRecognitionEvent SpeechRecognitionPhrase
     SpeechSynthesis SpeechSynthesisErrorEvent SpeechSynthesisEvent SpeechSynthesisUtterance SpeechSynthesisVoice StaticRange
     StereoPannerNode StorageBucket StorageBucketManager StorageManager StylePropertyMap StylePropertyMapReadOnly StyleSheet

@@ -10,6 +10,8 @@ export interface Call
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer | undefined;
   readonly signal: AbortSignal | undefined;
+  /** Called outside any task, whenever the whole request has been handed to a connection. */
+  readonly onSent?: (() => void) | undefined;
 }
 
 const defaults = {
@@ -21,6 +23,16 @@ const defaults = {
   referrer: "about:client",
   referrerPolicy: "",
 } as const;
+
+/** What Chromium accepts for a page. It stays with the request when a service worker copies that. */
+export const acceptOfNavigation =
+  "text/html,application/xhtml+xml,application/xml;q=0.9,image/avif,image/webp,image/apng,*/*;q=0.8,application/signed-exchange;v=b3;q=0.7";
+
+/** The request with which a tab loads a page. */
+export function navigationTo(url: URL): Call {
+  const options = { method: "GET", mode: "navigate", credentials: "include", redirect: "manual", referrer: "" } as const;
+  return { ...defaults, ...options, url, headers: { accept: acceptOfNavigation }, body: undefined, signal: undefined };
+}
 
 const simpleOptions = new Set(["method", "headers", "body", "signal"]);
 const methodsWithBody = new Set<unknown>(["POST", "PUT", "PATCH", "DELETE"]);

@@ -18,6 +18,9 @@ const keepaliveQuota = 65_536;
 
 export type PageFetch = (input: unknown, init?: RequestInit) => Promise<Response>;
 
+/** `fetch` for other APIs. See `Call` for `onSent`. */
+export type StartRequest = (input: unknown, init?: RequestInit, onSent?: () => void) => Promise<Response>;
+
 /** Makes a request without a service worker, after so many redirects. Resolves to undefined for a network error. */
 export type Send = (call: Call, redirects: number) => Promise<Response | undefined>;
 
@@ -26,6 +29,7 @@ export type Interceptor = (call: Call, send: Send) => ReturnType<Send>;
 
 export interface PageRequests {
   readonly fetch: PageFetch;
+  readonly request: StartRequest;
   readonly Request: unknown;
   sendBeacon(url: unknown, body?: RequestInit["body"]): boolean;
 }
@@ -62,10 +66,7 @@ export function createFetch(
   const send: Send = (call, redirects) => fetchSiteFile(scope, call) ?? transfer(client, call, redirects);
   const absolute = (input: unknown): URL | Request => (input instanceof Request ? input : new URL(String(input), scope.url));
   let keepaliveBytes = 0;
-  async function fetch(this: unknown, input: unknown, init?: RequestInit): Promise<Response> {
-    // The built program is not in strict mode, so a plain call has the real global object as its receiver.
-    if (this != null && this !== global && this !== globalThis)
-      throw new TypeError("Failed to execute 'fetch' on 'Window': Illegal invocation");
+  const request: StartRequest = async (input, init, onSent) => {
     const [given, unread] = readCall(absolute(input), init);
     const bytes = given.keepalive ? sizeOfBody(init?.body) : 0;
     if (keepaliveBytes + bytes > keepaliveQuota) throw new TypeError("Failed to fetch");
@@ -73,20 +74,27 @@ export function createFetch(
     noteRequest();
     try {
       // Nothing is sent if the code that has called aborts at once.
-      const body = await unread?.arrayBuffer();
+      const body = await unread?.arrayBuffer().catch(() => null);
       given.signal?.throwIfAborted();
-      const call = body === undefined ? given : { ...given, body: Buffer.from(body) };
+      // No fault has caused this error.
+      if (body === null) throw new TypeError("Failed to fetch");
+      const call = { ...given, onSent, ...(body && { body: Buffer.from(body) }) };
       const response = await (/^https?:$/.test(call.url.protocol) ? intercept(call, send) : fetchLocal(scope, call));
       if (response === undefined) throw networkError();
       return response;
     } finally {
       keepaliveBytes -= bytes;
     }
+  };
+  function fetch(this: unknown, input: unknown, init?: RequestInit): Promise<Response> {
+    // The built program is not in strict mode, so a plain call has the real global object as its receiver.
+    if (this == null || this === global || this === globalThis) return request(input, init);
+    return Promise.reject(new TypeError("Failed to execute 'fetch' on 'Window': Illegal invocation"));
   }
   const sendBeacon: PageRequests["sendBeacon"] = (url, body = null) => {
     if (keepaliveBytes + sizeOfBody(body) > keepaliveQuota) return false;
     fetch(url, { method: "POST", body, keepalive: true, credentials: "include" }).catch(() => {});
     return true;
   };
-  return { fetch, sendBeacon, Request: createRequestClass(absolute) };
+  return { fetch, request, sendBeacon, Request: createRequestClass(absolute) };
 }

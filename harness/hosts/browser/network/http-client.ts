@@ -28,6 +28,7 @@ export interface HttpRequest {
   readonly keepalive: boolean;
   /** It is called when the request has a connection, so that the cookies are those of that moment. */
   encode(): Buffer;
+  readonly onSent?: (() => void) | undefined;
 }
 
 /** It is called as bytes arrive, and not in tasks of the page. Nothing follows `onEnd`. */
@@ -176,7 +177,7 @@ export class Exchange implements LinkListener {
     this.reader = new MessageReader("RESPONSE", (message) => (this.whole ??= message), request.method === "HEAD");
     this.link.listener = this;
     this.link.setOutlivesPage(request.keepalive);
-    this.link.write(request.encode());
+    this.link.write(request.encode(), request.onSent);
   }
 
   private resend(): void {

@@ -16,8 +16,8 @@ export interface LinkListener {
 
 export interface Link {
   listener: LinkListener;
-  /** It may be called before the connection is open, but only once until a response has come. */
-  write(bytes: Buffer): void;
+  /** It may be called before the connection is open, but only once until a response has come. `onSent`: the kernel has all bytes. */
+  write(bytes: Buffer, onSent?: () => void): void;
   setPaused(isPaused: boolean): void;
   /** Lets the connection stay open when the page ends. An encrypted one cannot, because the page's process runs its TLS. */
   setOutlivesPage(outlives: boolean): void;
@@ -29,7 +29,7 @@ function openEncrypted({ app }: NetworkScope, builtin: (name: string) => unknown
   let isOpen = true;
   const link: Link = {
     listener,
-    write: (bytes) => void socket.write(bytes),
+    write: (bytes, onSent) => void socket.write(bytes, onSent && ((error) => error ?? onSent())),
     setPaused: (isPaused) => void (isPaused ? socket.pause() : socket.resume()),
     setOutlivesPage() {},
     close() {
@@ -59,6 +59,8 @@ export function openLink(
   const route = findRoute(app, url.hostname, Number(url.port || (url.protocol === "https:" ? 443 : 80)));
   if (route === undefined) return undefined;
   let early: Buffer | undefined;
+  let onSent: (() => void) | undefined;
+  const send = (bytes: Buffer): void => void (connection.write(bytes) && onSent?.());
   const { failures } = app;
   const onEnd = (code?: string): void => {
     if (code !== undefined) failures?.onBreak(link);
@@ -69,7 +71,7 @@ export function openLink(
     connected() {
       connection.keepAlive(chromiumPolicy.keepAliveMs);
       if (early === undefined) failures?.onConnect(link);
-      else connection.write(early);
+      else send(early);
     },
     data(bytes) {
       failures?.onData(link);
@@ -77,17 +79,18 @@ export function openLink(
     },
     ended: onEnd,
     failed: onEnd,
-    drained() {},
+    drained: () => onSent?.(),
   };
   const connection = app.host.tcp.connect(route.node, route.port, end, undefined, route);
   connection.timeouts = chromiumPolicy.timeouts;
   const link: Link = {
     listener,
-    write(bytes) {
+    write(bytes, listener) {
+      onSent = listener;
       countWrite(app);
       failures?.onSend(link);
       if (connection.state === "connecting") early = bytes;
-      else connection.write(bytes);
+      else send(bytes);
     },
     setPaused: (isPaused) => (isPaused ? connection.pause() : connection.resume()),
     setOutlivesPage(outlives) {

@@ -20,6 +20,10 @@ function immutable(): never {
 
 const refused = { value: immutable, writable: true, configurable: true };
 
+export function makeImmutable(headers: Headers): Headers {
+  return Object.defineProperties(headers, { append: refused, set: refused, delete: refused });
+}
+
 /** Node's types declare the members as properties, which a subclass could not define as methods. */
 const Base: new () => object = Response;
 
@@ -57,11 +61,7 @@ class PageResponse extends Base {
     return this.#head.statusText;
   }
   get headers(): Headers {
-    this.#headers ??= Object.defineProperties(new Headers(Object.entries(this.#head.headers).filter(isVisible)), {
-      append: refused,
-      set: refused,
-      delete: refused,
-    });
+    this.#headers ??= makeImmutable(new Headers(Object.entries(this.#head.headers).filter(isVisible)));
     return this.#headers;
   }
   get body(): ReadableStream | null {

@@ -12,7 +12,7 @@ import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
 import { Body, BodyFeed } from "./body.ts";
-import type { Call } from "./call.ts";
+import { acceptOfNavigation, type Call } from "./call.ts";
 import { createResponse } from "./response.ts";
 import type { NetworkScope } from "./scope.ts";
 
@@ -79,15 +79,17 @@ function reportMissing(scope: Scope, url: URL): boolean {
 }
 
 /** Undefined if the request is one for the network. The promise rejects with the reason of the call's signal. */
-export function fetchSiteFile(scope: NetworkScope, { url, method, signal }: Call): Promise<Response> | undefined {
+export function fetchSiteFile(scope: NetworkScope, { url, method, headers, signal }: Call): Promise<Response> | undefined {
   if (method !== "GET" && method !== "HEAD") return undefined;
-  const bytes = siteFileAt(scope, url);
+  // A page that is only a script has no HTML, and its server need not have a route for it.
+  const isPage = headers["accept"] === acceptOfNavigation && url.origin === scope.url.origin;
+  const bytes = siteFileAt(scope, url) ?? (isPage ? Buffer.from("<!doctype html>") : undefined);
   if (bytes === undefined && !reportMissing(scope, url)) return undefined;
   const feed = new BodyFeed(scope, signal);
   const body = new Body(feed);
   if (bytes !== undefined && method === "GET") feed.add(bytes);
   feed.end(true);
-  const type = contentTypeOf(url.pathname.replace(/\/$/, "/index.html")) ?? "application/octet-stream";
+  const type = contentTypeOf(url.pathname.replace(/\/$/, "/index.html")) ?? (isPage ? "text/html" : "application/octet-stream");
   const head =
     bytes === undefined
       ? { status: 404, statusText: "Not Found", headers: {} }

@@ -73,13 +73,13 @@ function decoding(client: HttpClient, encoding: string, feed: BodyFeed): BodyLis
 /** Sends one request. `onHead` returns what takes the body, and `onEnd` is called after that has got its end. */
 function sendOnce(client: HttpClient, call: Call, onHead: (head: HttpMessage) => BodyListener | undefined, onEnd: () => void) {
   const { profile, app, url: page } = client.scope;
-  const { url, method, keepalive, credentials, signal } = call;
+  const { url, method, keepalive, credentials, signal, onSent } = call;
   const usesCookies = credentials === "include" || (credentials === "same-origin" && url.origin === page.origin);
   const encode = (): Buffer => encodeRequest(call, page, usesCookies ? profile.cookies.textFor(url, app.host.now()) : "");
   let body: BodyListener | undefined;
   const abort = (): void => exchange.abort();
   const exchange = client.send(
-    { url, method, keepalive, encode },
+    { url, method, keepalive, encode, onSent },
     {
       onHead(head) {
         if (usesCookies && head.setCookies.length > 0) profile.cookies.add(url, head.setCookies, app.host.now());

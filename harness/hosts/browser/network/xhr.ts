@@ -3,14 +3,16 @@
 import { refuse } from "../../nodejs/builtins/refused.ts";
 import { defineHandlers } from "../../nodejs/events.ts";
 import { sizeOfBody } from "../../nodejs/network/body-size.ts";
-import { dispatch, dispatchInScript, PageTarget } from "../apis/events.ts";
+import { dispatch, dispatchInScript, hasListener, PageTarget } from "../apis/events.ts";
 import { decodeText, progressEvent, progressTypes } from "../apis/file-reader.ts";
 import type { PageLoad } from "../page-load.ts";
-import type { PageFetch } from "./fetch.ts";
+import type { StartRequest } from "./fetch.ts";
 import { siteFileAt } from "./site-files.ts";
 
 const states = { UNSENT: 0, OPENED: 1, HEADERS_RECEIVED: 2, LOADING: 3, DONE: 4 } as const;
 const responseTypes = ["", "arraybuffer", "blob", "document", "json", "text"];
+/** Chromium looks at the progress of an upload this often, and when the response begins. So `load` of an upload confirms nothing. */
+const uploadPollMs = 100;
 
 class XMLHttpRequestEventTarget extends PageTarget {}
 class XMLHttpRequestUpload extends XMLHttpRequestEventTarget {}
@@ -39,17 +41,17 @@ class PageXhr extends XMLHttpRequestEventTarget {
   readonly upload = new XMLHttpRequestUpload();
   withCredentials = false;
   readonly #load: PageLoad;
-  readonly #fetch: PageFetch;
+  readonly #request: StartRequest;
   #state: number = states.UNSENT;
   #exchange: Exchange | undefined;
   #responseType = "";
   #mimeType: string | undefined;
   #timeoutMs = 0;
 
-  constructor(load: PageLoad, fetch: PageFetch) {
+  constructor(load: PageLoad, request: StartRequest) {
     super();
     this.#load = load;
-    this.#fetch = fetch;
+    this.#request = request;
   }
 
   get [Symbol.toStringTag](): string {
@@ -231,8 +233,14 @@ class PageXhr extends XMLHttpRequestEventTarget {
     const { method, url, headers, controller } = exchange;
     const options = { method, headers, body, signal: controller.signal };
     const init = this.withCredentials ? { ...options, credentials: "include" as const } : options;
-    const response = await this.#fetch.call(undefined, url, init);
-    this.#later(exchange, () => this.#endUpload(exchange, ["progress", "load"], exchange.uploadBytes, dispatch));
+    const load = this.#load;
+    const endUpload = (): void =>
+      this.#later(exchange, () => this.#endUpload(exchange, ["progress", "load"], exchange.uploadBytes, dispatch));
+    const onSent = (): void => {
+      if (load.isAlive && progressTypes.some((type) => hasListener(this.upload, type))) load.queueTask(endUpload, uploadPollMs);
+    };
+    const response = await this.#request(url, init, body === null ? undefined : onSent);
+    endUpload();
     this.#later(exchange, () => {
       exchange.head = response;
       this.#enter(states.HEADERS_RECEIVED, dispatch);
@@ -280,10 +288,10 @@ Object.assign(PageXhr, states);
 Object.assign(PageXhr.prototype, states);
 
 /** The globals of this API for one load. */
-export function createXhr(load: PageLoad, fetch: PageFetch): Record<string, unknown> {
+export function createXhr(load: PageLoad, request: StartRequest): Record<string, unknown> {
   class XMLHttpRequest extends PageXhr {
     constructor() {
-      super(load, fetch);
+      super(load, request);
     }
   }
   return { XMLHttpRequest, XMLHttpRequestEventTarget, XMLHttpRequestUpload };

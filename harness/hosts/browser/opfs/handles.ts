@@ -1,9 +1,9 @@
 /** The handles of files and directories in the origin private file system (OPFS). */
 
-import { contentTypeOf } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import { FileSystemSyncAccessHandle } from "./access-handle.ts";
 import { FileSession } from "./session.ts";
+import { snapshotOf } from "./snapshot.ts";
 import { type Entry, FileData, notFound, type Path, shownPath, startsWith } from "./tree.ts";
 import { FileSystemWritableFileStream, type WritableOptions } from "./writable.ts";
 
@@ -47,22 +47,6 @@ function remove(session: FileSession, path: Path, options: RemoveOptions): Promi
   });
 }
 
-/** As in Chromium, the File cannot be read once its file has changed. */
-function snapshotOf({ session, path }: Locator): File {
-  const data = session.tree.fileAt(path);
-  const [name, { version }] = [path.at(-1)!, data];
-  const file = new File([data.bytes], name, { lastModified: data.modifiedMs, type: contentTypeOf(name) ?? "" });
-  for (const method of ["arrayBuffer", "bytes", "text"].filter((one) => one in file)) {
-    const value = async (): Promise<unknown> => {
-      const result: unknown = await Reflect.get(Blob.prototype, method).call(file);
-      if (session.tree.fileAt(path) === data && data.version === version) return result;
-      throw new DOMException("The requested file could not be read, because it has changed.", "NotReadableError");
-    };
-    Object.defineProperty(file, method, { value, writable: true, configurable: true });
-  }
-  return file;
-}
-
 export class FileSystemHandle {
   get [Symbol.toStringTag](): string {
     return this.kind === "file" ? "FileSystemFileHandle" : "FileSystemDirectoryHandle";
@@ -95,7 +79,8 @@ export class FileSystemHandle {
 
 class FileHandle extends FileSystemHandle {
   getFile(): Promise<File> {
-    return locatorOf(this).session.later(() => snapshotOf(locatorOf(this)));
+    const own = locatorOf(this);
+    return own.session.later(() => snapshotOf(own.session.tree, own.path));
   }
 
   createWritable(options?: WritableOptions): Promise<FileSystemWritableFileStream> {

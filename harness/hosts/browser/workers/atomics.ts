@@ -17,7 +17,7 @@ class Waiters extends Set<Waiter> {}
 const cellOf = (array: Int32Array, index: number): Uint8Array =>
   new Uint8Array(array.buffer, array.byteOffset + index * array.BYTES_PER_ELEMENT, 1);
 
-/** A posted SharedArrayBuffer is another object with the same memory, which only a write can show. */
+/** The buffer of a posted shared `WebAssembly.Memory` is another object with the same memory, which only a write can show. */
 function isSameCell(one: Uint8Array, other: Uint8Array): boolean {
   const before = other[0];
   one[0]! ^= 1;
@@ -26,7 +26,7 @@ function isSameCell(one: Uint8Array, other: Uint8Array): boolean {
   return isSame;
 }
 
-/** `waitAsync` and `notify`, which need no thread to block. SQLite starts a worker that waits in this way, even if it never uses it. */
+/** `waitAsync` and `notify`, which need no thread to block. */
 function createAsyncWaits(load: PageLoad): object {
   const waiters = (): Waiters => load.profile.shared(load.url.origin, Waiters, () => new Waiters());
   return {

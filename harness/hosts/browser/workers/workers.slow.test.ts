@@ -46,6 +46,17 @@ test("an uncaught error of a worker names its source line", async () => {
   expect(errors).toMatchObject([{ worker: "worker worker.ts", line: expect.stringMatching(/worker\.ts:3$/) }]);
 });
 
+test("an uncaught value that is not an Error is shown with its fields", async () => {
+  const result = await runPage({
+    page: `${start("worker.js")};`,
+    files: {
+      "worker.js":
+        'const failure = { code: "full", detail: { table: "notes" } }; failure.self = failure; Promise.reject(failure);',
+    },
+  });
+  expect(result.run.violation?.sentence).toContain("code: 'full', detail: { table: 'notes' }");
+});
+
 test("the seed decides how the tasks of two workers interleave", async () => {
   const results = await runPages({
     page: `for (const name of "ab") ${start("worker.js", "{ name }")}.onmessage = ({ data }) => console.log(data);`,
@@ -98,7 +109,11 @@ test("a shared worker ends with its last tab, and closes its socket", async () =
 });
 
 test.each([
-  ["Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);", /needs Atomics\.wait \(.*worker\.js:1\)/],
+  [
+    "Atomics.wait(new Int32Array(new WebAssembly.Memory({ initial: 1, maximum: 1, shared: true }).buffer), 0, 0);",
+    /needs Atomics\.wait \(.*worker\.js:1\)/,
+  ],
+  ["new SharedArrayBuffer(4);", /needs SharedArrayBuffer/],
   ['importScripts("https://cdn.example/a.js");', /needs the script https:\/\/cdn\.example\/a\.js/],
   ['import "not-installed";', /could not resolve "not-installed"/],
 ])("a run ends without a verdict for %s", async (script, message) => {

@@ -87,9 +87,12 @@ port.on("message", async ([method, args]) => {
 
 let thread: { readonly port: MessagePort; readonly done: Int32Array } | undefined;
 
+/** A page may start the thread, and does not see this global. */
+const SharedBuffer = SharedArrayBuffer;
+
 function startThread(): NonNullable<typeof thread> {
   const { port1, port2 } = new MessageChannel();
-  const done = new Int32Array(new SharedArrayBuffer(4));
+  const done = new Int32Array(new SharedBuffer(4));
   new Worker(threadSource, { eval: true, execArgv: [], workerData: { port: port2, done }, transferList: [port2] }).unref();
   return { port: port1, done };
 }

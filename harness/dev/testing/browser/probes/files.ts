@@ -38,6 +38,13 @@ const requestProbes: readonly Probe[] = [
      return [events, my.x.response, new URL(my.x.responseURL).pathname, await attempt(() => my.x.responseText), await attempt(() => my.x.send())];`,
   ),
   alone(
+    "the upload of an XMLHttpRequest ends without a response",
+    `${xhr} return send("POST", "/hang", "sent", (x, events) => {
+       x.timeout = 500;
+       for (const type of ["progress", "load", "timeout", "loadend"]) x.upload.addEventListener(type, () => events.push("upload " + type));
+     });`,
+  ),
+  alone(
     "an XMLHttpRequest that fails, times out or gets an error status",
     `${xhr} await wait(100);
      return [await send("GET", "/break"), await send("GET", "/hang", null, (x) => (x.timeout = 50)), await send("GET", "/missing"), await send("GET", "/break?late"), my.x.responseText];`,
@@ -64,6 +71,15 @@ const requestProbes: readonly Probe[] = [
 ];
 
 const streamProbes: readonly Probe[] = [
+  alone(
+    "each way to read a File whose file has changed",
+    `${opfs} await put("old"); const old = await file.getFile(), form = new FormData(); form.append("f", old);
+     const send = async (body) => (await (await fetch("/echo", { method: "POST", body })).json())[1].includes("old");
+     const ways = [() => old.slice(1).text(), async () => (await old.stream().getReader().read()).value.length, () => send(old), () => send(form)];
+     const tryAll = async () => { const all = []; for (const way of ways) all.push(await way().catch(() => "fails")); return all; };
+     const before = await tryAll(); await wait(1100); await put("newer");
+     return [before, await tryAll(), await attempt(() => send(old))];`,
+  ),
   alone(
     "the directories of OPFS",
     `${opfs} const sub = await dir.getDirectoryHandle("d", { create: true }), inner = await sub.getFileHandle("g", { create: true });

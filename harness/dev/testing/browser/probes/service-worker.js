@@ -15,6 +15,7 @@ const attempt = async (work) => {
 /** It is lost when the worker ends. */
 let count = 0;
 let release;
+let navigation;
 
 addEventListener("error", (event) => event.preventDefault());
 if (query.has("throw")) throw new Error("on purpose");
@@ -44,6 +45,11 @@ const responses = {
   },
   network: ({ request }) => fetch(request),
   redirect: () => Response.redirect(`${location.origin}/echo`, 307),
+  relative: () => Response.redirect("echo", 307),
+  async headers({ request }) {
+    const requests = [request, request.clone(), new Request(request)];
+    return Response.json(await Promise.all(requests.map(({ headers }) => attempt(() => headers.set("x-note", "n")))));
+  },
   reject: () => Promise.reject(new Error("on purpose")),
   error: () => Response.error(),
   nothing: () => "text",
@@ -62,15 +68,29 @@ const responses = {
   },
 };
 
+async function navigate({ request, clientId, resultingClientId }) {
+  const { method, mode, credentials, destination, redirect, headers } = request.clone();
+  void clients.get(resultingClientId).then(() => count++);
+  await wait(50);
+  const isListed = (await clients.matchAll()).some(({ id }) => id === resultingClientId);
+  const response = await fetch(request);
+  const accepted = headers.get("accept").split(",")[0];
+  navigation = [method, mode, credentials, destination, redirect, accepted, clientId !== resultingClientId, isListed, count];
+  navigation.push(response.status, response.headers.get("content-type"));
+  return response;
+}
+
 addEventListener("fetch", (event) => {
   const name = new URL(event.request.url).searchParams.get("sw");
-  if (name === "cancel") event.preventDefault();
+  if (event.request.mode === "navigate" && query.has("navigate")) event.respondWith(navigate(event));
+  else if (name === "cancel") event.preventDefault();
   else if (name === "late") setTimeout(() => attempt(() => event.respondWith(new Response())).then(record));
   else if (name !== null) event.respondWith(responses[name](event));
 });
 
 const commands = {
   count: () => `v${version} ${++count}`,
+  navigation: () => navigation,
   skip: () => skipWaiting(),
   source: ({ source, origin }) => [source.type, source.frameType, source.visibilityState, origin === location.origin],
   state: () => [serviceWorker.state, registration.active === serviceWorker, typeof document, typeof Worker, typeof localStorage],

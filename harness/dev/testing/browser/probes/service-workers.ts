@@ -103,6 +103,15 @@ const requests = [
     `const moved = await fetch("/echo?sw=redirect", ${post});
      return [await get("network", ${post}), await (await fetch("/echo", ${post})).text(), await moved.text(), moved.redirected]`,
   ]),
+  probe(
+    "a navigation starts it, and its page waits for the response",
+    ["a", `await install("navigate")`],
+    ["a", "kill service worker"],
+    ["a", "reload"],
+    ["a", `return [await ask(container.controller, "navigation"), await get("count")]`],
+  ),
+  probe("a redirect to a relative URL", ...controlled, ["a", `return get("relative", ${post})`]),
+  probe("it cannot change the headers of a request", ...controlled, ["a", `return get("headers")`]),
   probe("responses that are network errors", ...controlled, [
     "a",
     `return Promise.all(["reject", "error", "nothing", "used", "cancel"].map((name) => get(name)))`,
@@ -160,7 +169,10 @@ const endings = [
     ["a", "kill service worker"],
     ["a", `await navigator.locks.request(key, () => {}); return [await ask(container.controller, "count"), await places()]`],
   ),
-  asRace(probe("its tab crashes", ...controlled, ["a", `return get("count")`], ["a", "kill"], ["a", `return get("count")`])),
+  {
+    ...asRace(probe("its tab crashes", ...controlled, ["a", `return get("count")`], ["a", "kill"], ["a", `return get("count")`])),
+    permitted: { outcomes: [["v1 1", "v1 2"]], reason: "the specification does not tie a service worker's life to any page" },
+  },
   probe(
     "it is killed during a request",
     ...controlled,

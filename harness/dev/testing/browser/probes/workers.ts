@@ -43,6 +43,16 @@ const endings = ["reload", "close", "kill"];
 
 const dedicated: Probe[] = [
   ofWorker(
+    "a DOMException in a message",
+    `const error = new DOMException("text", "ConstraintError"); postMessage([error, new Error("", { cause: error }), new Set([error])]);`,
+    "const [[error, { cause }, [member]]] = await heard(1); return [error, cause, member].map((one) => [one instanceof DOMException, one.name, one.message])",
+  ),
+  ofWorker(
+    "no SharedArrayBuffer without cross-origin isolation",
+    `postMessage([typeof SharedArrayBuffer, "SharedArrayBuffer" in self, crossOriginIsolated, typeof Atomics])`,
+    `return [await heard(1), typeof SharedArrayBuffer, "SharedArrayBuffer" in self]`,
+  ),
+  ofWorker(
     "its globals",
     `postMessage([typeof window, typeof document, typeof localStorage, typeof SharedWorker, typeof requestIdleCallback, typeof ofPage,
       typeof navigator.sendBeacon, typeof Worker, typeof indexedDB, typeof WebSocket, typeof navigator.locks, typeof BroadcastChannel,

@@ -60,7 +60,7 @@ class FetchEvent extends extendable("FetchEvent", {
   resultingClientId: "",
   handled: undefined,
 }) {
-  /** Only a navigation has one. */
+  /** Navigation preload cannot be enabled. */
   get preloadResponse(): Promise<undefined> {
     return Promise.resolve(undefined);
   }

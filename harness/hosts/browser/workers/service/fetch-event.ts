@@ -6,9 +6,9 @@
  */
 
 import { Body, BodyFeed, wholeBody } from "../../network/body.ts";
-import type { Call } from "../../network/call.ts";
+import { type Call, navigationTo } from "../../network/call.ts";
 import type { Send } from "../../network/fetch.ts";
-import { createResponse, headOf, type ResponseHead, takeWholeBody } from "../../network/response.ts";
+import { createResponse, headOf, makeImmutable, type ResponseHead, takeWholeBody } from "../../network/response.ts";
 import { redirectOf } from "../../network/transfer.ts";
 import type { WorkerScope } from "../load.ts";
 import { responseTo, serviceEvents } from "./events.ts";
@@ -21,8 +21,19 @@ type Result = { readonly head: ResponseHead; readonly body: Body | undefined } |
 
 const maxRedirects = 20;
 
-function requestOf({ url, headers, body, signal: _, ...options }: Call): Request {
-  return new Request(url, { ...options, headers: { accept: "*/*", ...headers }, body: body ?? null });
+/** A worker cannot change the request of an event, nor a clone of it. `fixed`: the fields that no constructor accepts. */
+function sealed(request: Request, fixed: object): Request {
+  makeImmutable(request.headers);
+  const clone = (): Request => sealed(Request.prototype.clone.call(request), fixed);
+  for (const [name, value] of Object.entries({ ...fixed, clone }))
+    Object.defineProperty(request, name, { value, writable: true, configurable: true });
+  return request;
+}
+
+function requestOf({ url, headers, body, signal: _, onSent: __, ...options }: Call): Request {
+  const init = { ...options, headers: { accept: "*/*", ...headers }, body: body ?? null };
+  if (options.mode !== "navigate") return sealed(new Request(url, init), {});
+  return sealed(new Request(url, { ...init, mode: "same-origin" }), { mode: "navigate", destination: "document" });
 }
 
 /** One fetch event. */
@@ -42,9 +53,11 @@ class Attempt {
   fire(isRetry: boolean): void {
     const { client, call } = this;
     const { method, url } = call;
+    const isNavigation = call.mode === "navigate";
+    const what = isNavigation ? "the navigation to" : `the request ${method}`;
     let settleHandled!: (isHandled: boolean) => void;
     this.version.fire({
-      describe: () => `the request ${method} ${url.pathname} from ${client.load.id}${isRetry ? " again" : ""}`,
+      describe: () => `${what} ${url.pathname} from ${client.load.id}${isRetry ? " again" : ""}`,
       create() {
         const handled = new Promise<void>((resolve, reject) => {
           settleHandled = (isHandled) => (isHandled ? resolve() : reject(new DOMException("The fetch failed.", "NetworkError")));
@@ -52,7 +65,7 @@ class Attempt {
         handled.catch(() => {});
         return new serviceEvents.FetchEvent("fetch", {
           request: requestOf(call),
-          clientId: client.id,
+          [isNavigation ? "resultingClientId" : "clientId"]: client.id,
           handled,
           cancelable: true,
         });
@@ -154,6 +167,22 @@ async function ask(client: Client, call: Call, isRetry: boolean): Promise<Result
   signal?.removeEventListener("abort", abort);
   signal?.throwIfAborted();
   return result === "interrupted" && !isRetry ? ask(client, call, true) : result;
+}
+
+/**
+ * Fires the event for the load of a page, and resolves in a task of the page when the worker has responded or declined. The response is
+ * dropped, since a page can only run the script of its role.
+ */
+export async function navigateThroughWorker(client: Client): Promise<void> {
+  const waiting: (() => void)[] = [];
+  const end = (): void => {
+    client.afterNavigation = undefined;
+    for (const work of waiting.splice(0)) work();
+  };
+  client.afterNavigation = waiting;
+  client.load.onEnd.push(end);
+  await ask(client, navigationTo(client.load.url), false);
+  end();
 }
 
 /**

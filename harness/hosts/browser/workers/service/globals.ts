@@ -73,6 +73,9 @@ class Clients {
   }
 
   async get(id: unknown): Promise<Client | undefined> {
+    const { view } = running.get(this.#scope)!;
+    const waiting = [...view.origin.clients].find((client) => client.id === id)?.afterNavigation;
+    if (waiting !== undefined) await new Promise<void>((resolve) => waiting.push(() => view.post(resolve)));
     return (await this.#find((client) => client.id === id))[0];
   }
 
@@ -106,7 +109,7 @@ class Clients {
   #find(isWanted: (client: KnownClient) => boolean): Promise<Client[]> {
     const [version, scope] = [this.#version, this.#scope];
     const { view } = running.get(scope)!;
-    const found = [...view.origin.clients].filter((client) => client.load.isAlive && isWanted(client));
+    const found = [...view.origin.clients].filter((client) => client.load.isAlive && !client.afterNavigation && isWanted(client));
     const pages = found.filter(({ load }) => load.worker === undefined).reverse();
     return view.reply([...new Set([...pages, ...found])].map((one) => describeClient(one, version, scope)));
   }

@@ -4,7 +4,7 @@ import type { MissingApis } from "../../missing-apis.ts";
 import type { Interceptor } from "../../network/fetch.ts";
 import type { PageLoad } from "../../page-load.ts";
 import { PageLink, ServiceWorkerContainer } from "./container.ts";
-import { fetchThroughWorker } from "./fetch-event.ts";
+import { fetchThroughWorker, navigateThroughWorker } from "./fetch-event.ts";
 import { postToWorker, serviceGlobals } from "./globals.ts";
 import { OriginWorkers } from "./origin.ts";
 import { viewClasses } from "./view.ts";
@@ -28,6 +28,7 @@ export function joinServiceWorkers(load: PageLoad, missing: MissingApis): Servic
   const intercept: Interceptor = (call, send) =>
     client.controller?.handlesFetch === true ? fetchThroughWorker(client, call, send) : send(call, 0);
   if (load.worker !== undefined) return { globals: {}, intercept, container: undefined };
+  if (client.controller?.handlesFetch === true) load.navigation = navigateThroughWorker(client);
   const container = (): unknown => {
     client.link ??= new PageLink(origin, client, missing, (to, message) => postToWorker(client, to, message));
     return client.link.container;

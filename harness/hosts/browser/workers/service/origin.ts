@@ -29,6 +29,8 @@ export class Client {
   controller: ServiceVersion | undefined;
   /** Set when a page uses `navigator.serviceWorker`. */
   link: PageLink | undefined;
+  /** Set while a page waits for the response to its navigation. Workers do not see it before that. */
+  afterNavigation: (() => void)[] | undefined;
   private readonly number: number;
 
   constructor(load: PageLoad, number: number) {

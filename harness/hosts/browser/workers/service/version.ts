@@ -5,8 +5,8 @@
  * next event. So all that the script keeps in variables is lost in between. An event whose thread ends is *interrupted*.
  */
 
-import { shortened } from "../../../../text/data.ts";
 import { hasListener } from "../../apis/events.ts";
+import { describeThrown } from "../../page-errors.ts";
 import type { PageLoad } from "../../page-load.ts";
 import type { WorkerScope } from "../load.ts";
 import type { WorkerScript } from "../scripts.ts";
@@ -56,14 +56,6 @@ export interface Owner {
 const idleMs = 30_000;
 /** Chromium stops a worker one of whose events takes this long. */
 const maxEventMs = 300_000;
-
-function describeReason(reason: unknown): string {
-  try {
-    return shortened(String(reason).split("\n", 1)[0]!, 150);
-  } catch {
-    return "an object";
-  }
-}
 
 export class ServiceVersion {
   readonly registration: Owner;
@@ -152,7 +144,7 @@ export class ServiceVersion {
     load.state("service-worker-event", () => ({ text: `gets ${delivery.describe()}`, subject: event.type }), data);
     const onEnd = (rejection: Rejection): void => {
       if (rejection !== undefined) {
-        const reason = describeReason(rejection.reason);
+        const reason = describeThrown(rejection.reason);
         const text = (): string => `fails to handle ${delivery.describe()} (${reason})${delivery.consequence ?? ""}`;
         load.state("service-worker-failure", () => ({ text: text() }), data);
         delivery.onRejection?.(reason);
