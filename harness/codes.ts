@@ -9,6 +9,7 @@ export const codes = [
   "linearizable",
   "anomaly",
   "keeps-edits",
+  "done-once",
   "sessions-last",
   "as-if-serial",
   "no-server-errors",

@@ -50,9 +50,8 @@ export function codeOf({ family, check, code, data }: Violation): Code | undefin
   if (isAssertionCode(code)) return code;
   if (family === "checker" && observationCodes.some((one) => one === check)) return "observed-failure";
   if (family !== "contract" && family !== "checker") return family;
-  return data?.["anomaly"] === undefined
-    ? (codes.find((one) => one === code) ?? codes.find((one) => family === "checker" && one === check))
-    : "anomaly";
+  const ofCheck = codes.find((one) => family === "checker" && one === check);
+  return data?.["anomaly"] === undefined ? (codes.find((one) => one === code) ?? ofCheck) : (ofCheck ?? "anomaly");
 }
 
 /** Returns whether a campaign that stops at its first failure stops at this run. */

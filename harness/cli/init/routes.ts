@@ -86,7 +86,7 @@ function recommendGuide({ subject, guide, packages }: LibraryRoute, base: Codeba
   const used = base.uses(...packages);
   if (used.length === 0) return [];
   return [
-    `recommended for ${used.join(", ")}: test ${subject}. That needs a few lines of glue, which this guide shows:`,
+    `recommended for ${used.join(", ")}: test ${subject}. No draft of init does that, so start with this guide:`,
     `  node_modules/seedquake/docs/${guide}`,
     "",
   ];
