@@ -46,11 +46,17 @@ const errorOf = (type: string, message: string, code?: string): object => ({ err
 
 /** The fields of a JSON object or a form. As in any fact, a field of a form that consists of digits is a number. */
 export function fieldsOf(contentType: string, body: string): object {
-  if (contentType.includes("urlencoded"))
-    return Object.fromEntries([...new URLSearchParams(body)].map(([name, text]) => [name, numberIn(text) ?? text]));
+  if (contentType.includes("urlencoded")) return fieldsInForm(body);
   const parsed: unknown = orElse(() => JSON.parse(body), body);
   if (typeof parsed === "object" && parsed !== null && !Array.isArray(parsed)) return parsed;
   return body === "" ? {} : { body: parsed };
+}
+
+/** The fields of a URL's query, which are read like those of a form. */
+export const fieldsInQuery = (url: string): object => fieldsInForm(url.replace(/^[^?]*/, ""));
+
+function fieldsInForm(form: string): object {
+  return Object.fromEntries([...new URLSearchParams(form)].map(([name, text]) => [name, numberIn(text) ?? text]));
 }
 
 const numberIn = (text: string): number | undefined => (/^-?(?:0|[1-9]\d{0,14})$/.test(text) ? Number(text) : undefined);

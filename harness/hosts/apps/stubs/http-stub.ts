@@ -6,7 +6,7 @@ import type { AppProcess } from "../../nodejs/app-process.ts";
 import { noteInvented } from "../../nodejs/diagnostics/invented.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import type { Service, Site } from "../../simulated-databases/service.ts";
-import { Effects, fieldsInPath, fieldsOf, withStars } from "./effects.ts";
+import { Effects, fieldsInPath, fieldsInQuery, fieldsOf, withStars } from "./effects.ts";
 import { type Responses, type StubHooks, serveHttpStub } from "./http-stub-server.ts";
 
 interface BuiltStub {
@@ -87,7 +87,11 @@ function startHttpStub(proc: AppProcess, built: BuiltStub, faults?: StubFaults):
     if (effect === undefined) return false;
     const [caller, key] = [host.resolve(address), headers[keyHeader]];
     const source = { ...(caller && { caller }), ...(key && { idempotencyKey: String(key) }) };
-    const fields = { ...fieldsOf(headers["content-type"] ?? "", body), ...fieldsInPath(routes[effect]!, name) };
+    const fields = {
+      ...fieldsInQuery(url ?? ""),
+      ...fieldsOf(headers["content-type"] ?? "", body),
+      ...fieldsInPath(routes[effect]!, name),
+    };
     effects.handle({ effect, host: headers.host ?? "", target: `${method} ${url}`, fields, response, ...source }, responder);
     return true;
   };

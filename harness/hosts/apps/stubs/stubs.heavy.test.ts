@@ -116,6 +116,15 @@ describe("the effects of httpStub()", () => {
     expect(ids).toEqual(["charged_1", "charged_2", undefined, "captured_3", "held_4"]);
   });
 
+  it("takes fields from the query, which those of the body and the path override", async () => {
+    const { trace } = await run(
+      'pay: httpStub({ effects: { charged: "POST /orders/:order" } })',
+      print("http://pay/orders/7?order=1&cents=2&shop=a%3Fb?&line=3", `{ method: "POST", body: '{"cents":500}' }`),
+    );
+    const facts = trace.flatMap((one) => (one.kind === "fact" && one.name === "charged" ? [one.data] : []));
+    expect(facts).toEqual([{ order: 7, cents: 500, shop: "a?b?", line: 3, caller: "api" }]);
+  });
+
   it("refuses an effect without a method, and one with the name of a role", async () => {
     await expect(run('pay: httpStub({ effects: { charged: "/charges" } })', "")).rejects.toThrow('found {"charged":"/charges"}');
     await expect(run('pay: httpStub({ effects: { api: "POST /a" } })', "")).rejects.toThrow(
