@@ -133,9 +133,11 @@ export function readTolerated(
 }
 
 function notesOnVolatileRoles(system: System, { supports }: ScenarioFile): string[] {
-  const { volatileRoles = [] } = worldOf(system);
-  if (volatileRoles.length === 0 || !supports?.includes("persistence")) return [];
-  return [notTested(`restarts of ${volatileRoles.join(" and ")}, because of \`persistent: false\``)];
+  const { volatileRoles = [], serviceRoles = [] } = worldOf(system);
+  // `supports` does not restart a database, which has a note of its own.
+  const spared = volatileRoles.filter((role) => !serviceRoles.includes(role));
+  if (spared.length === 0 || !supports?.includes("persistence")) return [];
+  return [notTested(`restarts of ${spared.join(" and ")}, because of \`persistent: false\``)];
 }
 
 function wordOf(item: Item): string {

@@ -70,6 +70,7 @@ it("passes a worker that waits, and notes a restart only while no run has had on
 
 it.each([
   ["redis()", "", "a restart of cache, because it keeps no data without `appendfsync`"],
+  ['redis({ appendfsync: "always", persistent: false })', "", "a restart of cache, because it has `persistent: false`"],
   [durable, 'doesNotTolerate: ["terminate"]', "a restart of cache, because `doesNotTolerate` has terminate"],
 ])("spares %s %s, and says so", async (cache, fields, note) => {
   expect(await run(cache, { givesUp: "ECONNREFUSED", fields })).toEqual([0, expect.stringContaining(note)]);

@@ -74,12 +74,12 @@ const roleFields: Readonly<Record<string, readonly string[]>> = {
 };
 
 const serviceFields: Readonly<Record<string, readonly string[]>> = {
-  postgres: fieldsOf<PostgresOptions>({ sql: 1, setup: 1, extensions: 1, settings: 1, replicas: 1, hosts: 1 }),
-  redis: fieldsOf<RedisOptions>({ appendfsync: 1, replicas: 1, hosts: 1 }),
+  postgres: fieldsOf<PostgresOptions>({ sql: 1, setup: 1, extensions: 1, settings: 1, replicas: 1, hosts: 1, persistent: 1 }),
+  redis: fieldsOf<RedisOptions>({ appendfsync: 1, replicas: 1, hosts: 1, persistent: 1 }),
   httpStub: fieldsOf<HttpStubOptions>({ responses: 1, effects: 1, idempotencyHeader: 1, hosts: 1 }),
   smtp: ["hosts"],
-  mysql: fieldsOf<MysqlOptions>({ database: 1, sql: 1, setup: 1, settings: 1, hosts: 1 }),
-  mongodb: fieldsOf<MongodbOptions>({ setup: 1, hosts: 1 }),
+  mysql: fieldsOf<MysqlOptions>({ database: 1, sql: 1, setup: 1, settings: 1, hosts: 1, persistent: 1 }),
+  mongodb: fieldsOf<MongodbOptions>({ setup: 1, hosts: 1, persistent: 1 }),
 };
 const replicaSetFields = ["replicas", "replicaSet"];
 

@@ -29,7 +29,8 @@ export function workersOf({ scenario, world: { serviceRoles = [] } }: Prepared):
 }
 
 /** Why `tolerated` must not restart a simulated database, as a clause for a note. */
-export function whyNotRestarted({ system }: Prepared, { loss }: SimulatedDatabase): string | undefined {
+export function whyNotRestarted({ system, world }: Prepared, { role, loss }: SimulatedDatabase): string | undefined {
+  if (world.volatileRoles?.includes(role)) return "it has `persistent: false`";
   return system.doesNotTolerate?.includes("terminate") ? "`doesNotTolerate` has terminate" : loss;
 }
 

@@ -17,7 +17,7 @@ export function devicesOf(name: string, app: App, roles: HostedApp["roles"]): Pi
       `${name}: \`${field}\` is for the clients of \`operate\`, but the operations of this app go to runNode in the role ${first.name}; remove it, and wait or log in inside the function that runNode gets`,
     );
   const volatileRoles = Object.entries(app.roles).flatMap(([role, fields]) => {
-    const { persistent = true } = fields as AppRole;
+    const { persistent = true } = ("service" in fields ? fields.options : fields) as AppRole;
     if (typeof persistent === "boolean") return persistent ? [] : role;
     throw new BundleError(
       `${name}: expected true or false as \`persistent\` of the role ${role}, found ${JSON.stringify(persistent)}; write persistent: false`,

@@ -21,7 +21,7 @@ export interface ServiceRole {
 }
 
 /** The options of a PostgreSQL server. Paths are relative to the file that defines the app. */
-export interface PostgresOptions extends Pick<AppRole, "hosts"> {
+export interface PostgresOptions extends Pick<AppRole, "hosts" | "persistent"> {
   /** Files of SQL, folders of migrations, and Prisma schemas, applied once and in order. Every run starts from the result. */
   readonly sql?: readonly string[];
   /** A program that runs once after `sql`, such as the migrations of knex. It finds the server in DATABASE_URL and PGHOST. With `command`, the app runs on real processes. */
@@ -38,7 +38,7 @@ export interface PostgresOptions extends Pick<AppRole, "hosts"> {
 }
 
 /** The options of a Redis server. */
-export interface RedisOptions extends Pick<AppRole, "hosts"> {
+export interface RedisOptions extends Pick<AppRole, "hosts" | "persistent"> {
   /** Turns the append-only file on, and says when it is synced, as in redis.conf. Without it, a restart loses all data. */
   readonly appendfsync?: "always" | "everysec" | "no";
   /** 1 adds an asynchronous replica, which WAIT waits for and the fault `fail-over` promotes. Default: 0. */
@@ -54,8 +54,8 @@ export interface HttpStubOptions extends Pick<AppRole, "hosts"> {
   readonly responses?: Readonly<Record<string, unknown>>;
   /**
    * The requests that have an effect, by the name of the effect: `{ charged: "POST /charges" }`. The whole path must match, and a
-   * star stands for one segment. Each request is recorded as a fact with the fields of its JSON or form body, unless it repeats an
-   * idempotency key. This works only in the simulation.
+   * star stands for one segment. So does `:order`, which makes it a field. Each request is recorded as a fact with the fields of its
+   * query and its JSON or form body, unless it repeats an idempotency key. This works only in the simulation.
    */
   readonly effects?: Readonly<Record<string, string>>;
   /** The header that has the idempotency key of an effect. Default: "Idempotency-Key". */
@@ -63,7 +63,7 @@ export interface HttpStubOptions extends Pick<AppRole, "hosts"> {
 }
 
 /** The options of a MySQL server. Paths are relative to the file that defines the app. */
-export interface MysqlOptions extends Pick<PostgresOptions, "hosts" | "setup"> {
+export interface MysqlOptions extends Pick<PostgresOptions, "hosts" | "persistent" | "setup"> {
   /** The database that is created, and in which `sql` is applied. Default: "app". */
   readonly database?: string;
   /** Files of SQL and folders of migrations, applied in order at the start of each run. */
@@ -73,4 +73,4 @@ export interface MysqlOptions extends Pick<PostgresOptions, "hosts" | "setup"> {
 }
 
 /** The options of a MongoDB server. */
-export type MongodbOptions = Pick<PostgresOptions, "hosts" | "setup">;
+export type MongodbOptions = Pick<PostgresOptions, "hosts" | "persistent" | "setup">;
