@@ -67,6 +67,8 @@ export interface DriverContext {
   choices(): { readonly ending: "quiet-first" | "requests-first"; readonly watch?: "short" | "long" | undefined };
   /** The timers that keep the Node.js programs of the servers alive. */
   pendingTimers(): readonly PendingTimer[];
+  /** Whether the Node.js programs that now run on the servers poll at most once a second. See hosts/nodejs/polls.ts. */
+  slowPolls(isOn: boolean): void;
   /** The current members of the role that takes the requests. */
   servers(): readonly NodeId[];
   history(): readonly RecordedOperation[];

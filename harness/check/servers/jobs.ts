@@ -20,7 +20,7 @@ export interface PendingTimer {
 /** How the wait for jobs has ended that were still not done. */
 export interface GivenUp {
   /** workloads/servers/back-ends/jobs/late-jobs.ts explains these. */
-  readonly reason: "idle" | "overdue" | "budget" | "too-costly";
+  readonly reason: "idle" | "overdue" | "budget" | "too-costly" | "real-time";
   /** The wait began at the heal. */
   readonly waitedUs: number;
   readonly events: number;

@@ -17,6 +17,7 @@ import { observe } from "./diagnostics/observations.ts";
 import type { DirectedStart, StartWatcher } from "./directed-starts.ts";
 import type { FailureTracker } from "./fault-errors.ts";
 import { lineToKeep } from "./places.ts";
+import { Polls } from "./polls.ts";
 
 /** Stands between a socket that a program has opened and its connection. It calls `run` at once or later, and keeps the order. */
 export interface Tap {
@@ -116,6 +117,7 @@ export const exit = Symbol("process.exit");
 export class AppProcess {
   readonly host: Host;
   readonly loop: EventLoop;
+  readonly polls = new Polls();
   readonly env: Readonly<Record<string, string>>;
   readonly startedMs: number;
   /** Process id. */

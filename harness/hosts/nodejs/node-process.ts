@@ -133,6 +133,9 @@ export class NodeProcess implements Process, Host {
   get timers(): Process["timers"] {
     return this.app.loop.referencedTasks;
   }
+  slowPolls(isOn: boolean): void {
+    this.app.polls.isSlowed = isOn && !this.isClient;
+  }
 
   start(): void {
     const { app } = this;
@@ -286,10 +289,11 @@ export class NodeProcess implements Process, Host {
     this.machine.exited(this, { code, crash, thrown: error, ...(code !== 0 && app.failures?.explain(error)) });
   }
 
-  /** Whether a failure is one of the first start, with no other known cause, under the preset NODE_ENV. */
+  /** Whether a failure is one of the first start, before any fault and with no other known cause, under the preset NODE_ENV. */
   private mayDependOnNodeEnv(error: unknown): boolean {
     return (
       this.machine.isFirstStart &&
+      this.machine.ctx.isCalm &&
       !this.hasListened &&
       !this.isClient &&
       this.node === undefined &&

@@ -37,6 +37,7 @@ function contextOf({ workload, scenario, protocol }: Setup, run: DrivenRun, opti
     measuresWork: options.measuresWork === true,
     choices: () => ({ ending: run.choices.ending, watch: plan.watch }),
     pendingTimers: () => run.view().pendingTimers?.() ?? [],
+    slowPolls: (isOn) => run.view().slowPolls?.(isOn),
     servers() {
       const initial = askedServers(scenario);
       return (cluster.role(initial[0]!) === membership ? cluster.operator?.members : undefined) ?? initial;

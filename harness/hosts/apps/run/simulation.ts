@@ -45,6 +45,9 @@ function viewOf(parts: RunParts): ServerView {
     timeoutsEndUs: () => recovery.timeoutsEndUs(),
     roles: status?.roles,
     pendingTimers: () => pendingTimersOf(parts),
+    slowPolls(isOn) {
+      for (const { process } of parts.app?.readiness.machines.values() ?? []) process?.slowPolls?.(isOn);
+    },
   };
 }
 

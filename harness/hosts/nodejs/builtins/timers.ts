@@ -57,10 +57,12 @@ class Timeout {
   }
 
   private set(): void {
+    const ms = this.proc.polls.delayFor(this.ms);
     this.task = this.proc.schedule(
-      this.ms - earlyByMs(this.proc, this.ms),
+      ms - earlyByMs(this.proc, ms),
       () => {
         this.task = undefined;
+        this.proc.polls.countExpiry(this.ms);
         if (this.repeats) this.set();
         else this.forget();
         this.run();

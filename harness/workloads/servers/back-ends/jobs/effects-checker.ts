@@ -44,7 +44,7 @@ function findLost(jobs: readonly Job[], names: readonly string[], { jobWork, end
   if (job === undefined || jobWork?.givenUp === undefined) return undefined;
   const effect = missingEffectOf(job, names)!;
   const done = ["accepted", ...job.effects.map(({ name }) => name)];
-  const text = `${done.join(" and ")}, but never ${effect}. ${describeWait(jobWork.givenUp)}`;
+  const text = `${done.join(" and ")}, but ${jobWork.givenUp.reason === "budget" ? "not yet" : "never"} ${effect}. ${describeWait(jobWork.givenUp)}`;
   return { code: "lost", job, effect, text, atUs: endUs };
 }
 
@@ -65,8 +65,11 @@ export function describeUnnamed(
   return undefined;
 }
 
-function violationOf({ code, job, effect, text, atUs }: Problem, check: string, field: string, recording: Recording): Finding {
-  const sentence = `${nounOf(field)} ${job.id} was ${text}`;
+const sentenceOf = ({ job, text }: Problem, field: string): string => `${nounOf(field)} ${job.id} was ${text}`;
+
+function violationOf(problem: Problem, check: string, field: string, recording: Recording): Finding {
+  const { code, job, effect, atUs } = problem;
+  const sentence = sentenceOf(problem, field);
   const operations = job.submit === undefined ? [] : [recording.history.indexOf(job.submit)];
   return {
     verdict: "invalid",
@@ -88,6 +91,8 @@ export function effectsChecker(settings: EffectSettings): Checker {
       if (unnamed !== undefined) return { verdict: "unknown", sentence: unnamed, code: "cannot-host" };
       const [wrong] = jobs.flatMap((job) => wrongEffectsOf(job, names)).sort((a, b) => a.atUs - b.atUs);
       const problem = wrong ?? findLost(jobs, names, recording);
+      if (problem?.code === "lost" && recording.jobWork?.givenUp?.reason === "budget")
+        return { verdict: "unknown", sentence: sentenceOf(problem, field), code: "run-too-long" };
       if (problem !== undefined) return violationOf(problem, name, field, recording);
       const settledAtUs = recording.jobWork?.settledAtUs ?? Number.POSITIVE_INFINITY;
       const awaited = jobs.filter((job) => isAccepted(job) && job.submit!.invokedAtUs < settledAtUs);

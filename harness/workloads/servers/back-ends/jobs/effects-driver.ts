@@ -4,7 +4,7 @@
  *     wait for the jobs of the plan, final submits, wait for all jobs, watch for late repeats
  *
  * With the ending `requests-first`, the first wait is left out. The watch lasts for `settle`, or only briefly if the plan says so.
- * While that takes few events, it then goes on until a common lease would have expired.
+ * While that takes few events, it then goes on until a common lease would have expired, and for a day if it takes almost none.
  */
 
 import type { Settled } from "../../../../check/checkers/recording.ts";
@@ -14,7 +14,7 @@ import type { Observation } from "../../../../observations/observation.ts";
 import type { Cluster } from "../../../../sim/index.ts";
 import type { DriverContext, RunDriver, SettlePhase } from "../../../run-driver.ts";
 import { describeUnnamed, type EffectSettings, nounOf, wrongEffectsOf } from "./effects-checker.ts";
-import { commonLeaseUs, LateJobs, lateJob, roughly } from "./late-jobs.ts";
+import { LateJobs, lateJob, roughly } from "./late-jobs.ts";
 import { isAccepted, type Job, jobIn, jobsOf, missingEffectOf } from "./ledger.ts";
 
 const shortWatchUs = 2_000_000;
@@ -23,6 +23,10 @@ const watchStepUs = 1_000_000;
 const freeEvents = 50;
 /** A long watch goes on if it will reach its end within so many events. */
 const longWatchEvents = 3_000;
+/** Many queues take a job back after this time, such as pg-boss by default. */
+const commonLeaseUs = 15 * 60_000_000;
+/** How much longer than `settle` a watch lasts within its free events. */
+const freeWatchUs = 86_400_000_000;
 
 const doneAtUsOf = ({ effects }: Job): number => effects.at(-1)!.atUs;
 const tookUsOf = (job: Job): number => doneAtUsOf(job) - job.submit!.invokedAtUs;
@@ -56,7 +60,7 @@ export class EffectsDriver implements Partial<RunDriver> {
       longestJobUs: () => largest(this.doneJobs().map(tookUsOf)),
       stepShare: 1 / 16,
     };
-    if (context.choices().ending === "quiet-first") late.wait({ ...progress, hasLaterJobs: true });
+    if (context.choices().ending === "quiet-first") late.wait(progress);
     if (this.isOver()) return { waitingClients: [] };
     const settled = phase.sendFinalRequests();
     if (settled.waitingClients.length > 0) return settled;
@@ -81,10 +85,21 @@ export class EffectsDriver implements Partial<RunDriver> {
       cluster.linger(Math.min(endUs - cluster.nowUs, Math.max(watchStepUs, Math.floor(forUs / 64))));
     // In the dry run, a rare chore of the app would become a step.
     if (context.isRealTime === true || context.measuresWork === true) return;
-    const fullUs = settleUs + commonLeaseUs;
-    while (cluster.nextEventUs <= fromUs + fullUs && cluster.nowUs < fromUs + fullUs && !this.isOver()) {
+    if (isShort) this.watchWhileCheap(fromUs, fromEvents, 0);
+    else {
+      context.slowPolls(true);
+      this.watchWhileCheap(cluster.nowUs, cluster.events, longWatchEvents);
+      context.slowPolls(false);
+    }
+  }
+
+  /** `allowedEvents`: how many a watch for a common lease may take. */
+  private watchWhileCheap(fromUs: number, fromEvents: number, allowedEvents: number): void {
+    const { cluster } = this;
+    const endUs = fromUs + this.context.settleUs + freeWatchUs;
+    while (cluster.nextEventUs <= endUs && cluster.nowUs < endUs && !this.isOver()) {
       const [watchedUs, events] = [cluster.nowUs - fromUs, cluster.events - fromEvents];
-      if (events > freeEvents && (isShort || events * fullUs > longWatchEvents * watchedUs)) return;
+      if (events > freeEvents && (watchedUs >= commonLeaseUs || events * commonLeaseUs > allowedEvents * watchedUs)) return;
       cluster.linger(Math.max(watchStepUs, Math.floor(watchedUs / 16)));
     }
   }

@@ -62,9 +62,11 @@ const findLostAfterSettling: FindLosses = ({ history, jobWork }, found) => {
   const wait = jobWork?.givenUp === undefined ? "If it may come later, raise `settle`." : describeWait(jobWork.givenUp);
   for (const place of lastReads) {
     const done = new Set(history[place]!.output as unknown[]);
-    for (const [job, submitted] of submits)
-      if (history[submitted]!.outcome === "ok" && !done.has(job))
-        found.add("lost", [submitted, place], () => `Job ${show(job)} was accepted, but never done. ${wait}`, [job]);
+    for (const [job, submitted] of submits) {
+      if (history[submitted]!.outcome !== "ok" || done.has(job)) continue;
+      if (jobWork?.givenUp?.reason === "budget") return `Job ${show(job)} was accepted, but not yet done. ${wait}`;
+      found.add("lost", [submitted, place], () => `Job ${show(job)} was accepted, but never done. ${wait}`, [job]);
+    }
   }
   return lastReads.length === 0 ? noFinalRead : undefined;
 };

@@ -25,7 +25,7 @@ writeFiles(folder, {
     });`,
   "server.js": `import fs from "node:fs";
     import http from "node:http";
-    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP } = process.env;
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP, POLLERS = 1, LAZY } = process.env;
     const wait = (ms) => new Promise((done) => setTimeout(done, ms));
     const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
     const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
@@ -55,13 +55,19 @@ writeFiles(folder, {
       await wait(dueAt - Date.now());
       await step("shipments", order);
     }
-    for (const [, order, dueAt] of marks("order")) wait(Number(LEASE)).then(() => drive(Number(order), Number(dueAt)));
+    const resumed = marks("order");
+    const resume = () => resumed.splice(0).forEach(([, order, dueAt]) => drive(Number(order), Number(dueAt)));
+    // With a poll, no timer shows the end of the lease.
+    const leaseEnd = Date.now() + Number(LEASE);
+    if (!POLL) wait(Number(LEASE)).then(resume);
     if (SWEEP) setInterval(() => marks("order").forEach(([, order]) => step("shipments", Number(order))), Number(SWEEP));
-    if (POLL) setInterval(() => {}, Number(POLL));
+    for (let i = 0; POLL && i < POLLERS; i++)
+      wait(i * 7).then(() => setInterval(() => !LAZY && Date.now() >= leaseEnd && resume(), Number(POLL)));
     http.createServer((request, response) => {
       if (request.method === "GET") return response.end(JSON.stringify(marks("shipments").map(([, order]) => Number(order))));
       const [order, dueAt] = [Number(request.url.slice(1)), Date.now() + Number(SLEEP)];
       mark("order-" + order + "-" + dueAt);
+      if (LAZY) resume();
       drive(order, dueAt);
       response.end();
     }).listen(3000);`,
@@ -134,38 +140,58 @@ it("lets a listed fault that repeats reach a late step", async () => {
   expect((await run(effects, fault, "runs: 3", "env: { NO_KEY: shipments }")).text).toContain("was shipped twice");
 });
 
-it("waits for a job behind a lease of four hours, and says how long it took", async () => {
-  const kill = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
-  const { status, text } = await run(effects, kill, "runs: 1", 'env: { SLEEP: "10", LEASE: "14400000", POLL: "1000" }');
-  expect([status, text]).toEqual([0, expect.stringMatching(/order \d+ took 4h/)]);
-});
+const killAfterCharge = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
 
-it("waits for a lease of 15 minutes although the app polls often", async () => {
-  const kill = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
-  const { status, text } = await run(effects, kill, "runs: 1", 'env: { SLEEP: "10", LEASE: "900000", POLL: "15" }');
-  expect([status, text]).toEqual([0, expect.stringMatching(/order \d+ took 15m/)]);
-});
-
-it("waits for the timer of a sweep that comes later than any lease", async () => {
-  const { status, text } = await run(effects, "runs: 1", 'env: { SLEEP: "10", DROP: "1002", POLL: "5000", SWEEP: "43200000" }');
-  expect([status, text]).toEqual([0, expect.stringContaining("12 h of virtual time")]);
+it.each([
+  ["4h", 14_400_000, 1_000],
+  ["24h", 86_400_000, 5_000],
+  ["15m", 900_000, 2],
+  ["2h", 7_200_000, 20],
+])("waits for a job behind a lease of %s (%i ms) with a poll of %i ms, and says how long it took", async (took, lease, poll) => {
+  const { status, text } = await run(
+    effects,
+    killAfterCharge,
+    "runs: 1",
+    `env: { SLEEP: "10", LEASE: "${lease}", POLL: "${poll}" }`,
+  );
+  expect([status, text]).toEqual([0, expect.stringMatching(new RegExp(`order \\d+ took ${took}`))]);
 });
 
 it.each([
-  ["nothing polls", "faults: [{ bad-response: provider, effect: noted, with: 500, at: 0s, for: 2s }]\nruns: 1", ""],
-  ["a later step does not wait for it", "faults: [tolerated]\nruns: 8", "1000"],
-])("finds a repeat after ten minutes, of an effect with its job in the path, if %s", async (_name, faults, poll) => {
+  [`${effects}\nruns: 1`, "1002", "order 1002 was accepted and charged, but not yet shipped"],
+  ["workload: { jobs: { operations: 6, within: 1s } }\nruns: 2", "2", "Job 2 was accepted, but not yet done"],
+])("has no verdict if the events are used up after a short wait (%#)", async (workload, drop, sentence) => {
+  const { status, text } = await run(workload, `env: { SLEEP: "10", DROP: "${drop}", POLL: "1000", POLLERS: "140" }`);
+  expect([status, text]).toEqual([3, expect.stringMatching(`${sentence}.* too short to tell a lost job from a late one`)]);
+});
+
+it("calls a job lost that only a later submit would resume, although no job is done", async () => {
+  const oneJob = effects.replace("operations: 3", "operations: 1");
+  const env = 'env: { SLEEP: "10", LAZY: "yes", POLL: "1000" }';
+  expect((await run(oneJob, killAfterCharge, "runs: 3", env)).text).toContain("charged, but never shipped");
+});
+
+it("waits for the timer of a sweep that comes later than any lease", async () => {
+  const { status, text } = await run(effects, "runs: 1", 'env: { SLEEP: "10", DROP: "1002", POLL: "1000", SWEEP: "86400000" }');
+  expect([status, text]).toEqual([0, expect.stringMatching(/2[45](?:\.\d)? h of virtual time/)]);
+});
+
+it.each([
+  ["nothing polls", "faults: [{ bad-response: provider, effect: noted, with: 500, at: 0s, for: 2s }]\nruns: 1", "", 7_200_000],
+  ["a later step does not wait for it", "faults: [tolerated]\nruns: 8", "100", 600_000],
+])("finds a late repeat, of an effect with its job in the path, if %s", async (_name, faults, poll, afterMs) => {
   const { text } = await run(
     effects.replace("charged, shipped", "noted"),
     faults,
-    `env: { SLEEP: "10", NOTE: "600000", POLL: "${poll}" }`,
+    `env: { SLEEP: "10", NOTE: "${afterMs}", POLL: "${poll}" }`,
   );
   expect(text).toMatch(/order \d+ was noted twice/);
 });
 
 it.each([
   ["", "Nothing was left to happen"],
-  ["1000", "The run went on for 5h"],
+  ["1000", "The run went on for 13h after the faults had ended. done-once"],
+  ["4", "The run went on for 12h after the faults had ended. done-once"],
 ])("calls a dropped job lost, with a poll of '%s' ms", async (poll, reason) => {
   const { status, text } = await run(effects, "runs: 1", `env: { SLEEP: "10", DROP: "1002", POLL: "${poll}" }`);
   expect([status, text]).toEqual([
@@ -176,9 +202,8 @@ it.each([
 });
 
 it("shrinks a run in which no job at all is done", async () => {
-  const kill = "faults: [{ kill: api, after: { fact: charged }, for: 10ms }]";
   const env = 'env: { SLEEP: "10", DEAF: "yes", POLL: "200" }';
-  writeFiles(folder, { "c.yaml": ["app: ./a.app.js", "clients: 1", effects, kill, "runs: 1", env].join("\n") });
+  writeFiles(folder, { "c.yaml": ["app: ./a.app.js", "clients: 1", effects, killAfterCharge, "runs: 1", env].join("\n") });
   const { status, out } = await type(folder, "run", "c.yaml", "--workers", "1", "--out", "out");
   expect([status, out]).toEqual([1, expect.stringMatching(/but never shipped.* 3 operations -> 1/s)]);
 });
