@@ -17,7 +17,6 @@ it("leads from an installed library to a story, a fix and the table of steps", (
   // The guide explains this very story.
   expect(story).toMatch(/^ +order (\d+) was charged twice[\s\S]*charged \{order: \1[\s\S]*is killed[\s\S]*charged \{order: \1/);
   expectShown(guide, "story", story.replace(/^ {4}/gm, ""));
-  expect(failure).toContain("seedquake explain done-once");
   const summary = story.split("\n").filter((line, index) => index === 0 || / charged \{| is killed/.test(line));
   expectShown("README.md", "workflow", summary.join("\n...\n").replace(/^ {4}/gm, ""));
   expect(fixed).toMatch(/^✓ as expected +shop +30 runs/m);

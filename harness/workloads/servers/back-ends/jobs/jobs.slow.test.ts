@@ -201,6 +201,12 @@ it.each([
   expect(text).not.toContain("listens on port");
 });
 
+it("points to the explanation of a lost job", async () => {
+  writeFiles(folder, { "d.yaml": ["app: ./a.app.js", effects, "runs: 1", 'env: { SLEEP: "10", DROP: "1002" }'].join("\n") });
+  const { codes } = await type(folder, "run", "d.yaml", "--workers", "1", "--shrink", "none", "--out", "out");
+  expect(codes).toEqual(["done-once"]);
+});
+
 it("shrinks a run in which no job at all is done", async () => {
   const env = 'env: { SLEEP: "10", DEAF: "yes", POLL: "200" }';
   writeFiles(folder, { "c.yaml": ["app: ./a.app.js", "clients: 1", effects, killAfterCharge, "runs: 1", env].join("\n") });
