@@ -1,6 +1,6 @@
 /** The global variables that each load of a page has to itself. A module reads them once, and is told when the page assigns one. */
 
-import { indexedDbGlobals } from "./indexeddb/databases.ts";
+import { indexedDbGlobals } from "./indexeddb/interfaces.ts";
 
 /** The same as in a Node.js process, where they follow the simulated clock and the seed. */
 export const sharedWithNode = [

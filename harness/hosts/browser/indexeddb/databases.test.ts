@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import type { TabEnding } from "../tab.ts";
-import { indexedDbGlobals } from "./databases.ts";
+import { indexedDbGlobals } from "./interfaces.ts";
 import { describeNote } from "./notes.ts";
 import { FakeProfile, type FakeTab } from "./testing/fake-tabs.ts";
 

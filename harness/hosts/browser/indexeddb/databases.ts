@@ -4,14 +4,10 @@ import type { Tab, TabEnding } from "../tab.ts";
 import { Bound } from "./bindings.ts";
 import { Database } from "./database.ts";
 import { toInteger, toText } from "./idl.ts";
-import { interfaces } from "./interfaces.ts";
 import { addRangeFactories } from "./key-range.ts";
 import { compare, toKey } from "./keys.ts";
 import type { Request } from "./request.ts";
 import { Session } from "./session.ts";
-
-/** The names that `globalsFor` defines. */
-export const indexedDbGlobals: readonly string[] = ["indexedDB", "IDBVersionChangeEvent", ...Object.keys(interfaces)];
 
 const abortReasons: Readonly<Record<TabEnding, string>> = {
   reload: "its tab was reloaded",

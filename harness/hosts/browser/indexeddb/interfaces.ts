@@ -51,3 +51,6 @@ export const interfaces = {
 } as const satisfies Record<string, Members>;
 
 export type InterfaceName = keyof typeof interfaces;
+
+/** The global variables of IndexedDB. */
+export const indexedDbGlobals: readonly string[] = ["indexedDB", "IDBVersionChangeEvent", ...Object.keys(interfaces)];
