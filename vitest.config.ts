@@ -84,7 +84,7 @@ export default defineConfig({
     isolate: false,
     setupFiles: ["./harness/dev/testing/before-each-file.ts"],
     // Transformed sources are kept between runs: a single test file starts in half the time.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     maxWorkers: availableParallelism(),
     // As a user's node loads it.
     server: { deps: { external: [/\/dist\/(?:harness|protocols)\//] } },

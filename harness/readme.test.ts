@@ -37,11 +37,9 @@ it("gives only bugs and figures that the manual has, and the version of an old f
   expect(figures.filter((figure) => !quotable.includes(`**${figure}**`))).toEqual([]);
 });
 
-it.each([
-  "README.md",
-  "docs/internals/measurements.md",
-  "docs/internals/measurements-web.md",
-  "docs/internals/corpus.md",
-])("%s names a release of seedquake only as the version of a figure", (page) => {
-  expect(releasesIn(readPage(page).replace(/\| [\d.]+ \||version [\d.]+/gi, ""))).toEqual([]);
-});
+it.each(["README.md", "docs/internals/measurements.md", "docs/internals/measurements-web.md", "docs/internals/corpus.md"])(
+  "%s names a release of seedquake only as the version of a figure",
+  (page) => {
+    expect(releasesIn(readPage(page).replace(/\| [\d.]+ \||version [\d.]+/gi, ""))).toEqual([]);
+  },
+);

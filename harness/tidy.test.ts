@@ -289,7 +289,7 @@ function circlesIn(sources: readonly Pick<Source, "path" | "imports">[]): readon
   const circles: string[][] = [];
   for (;;) {
     // Removes files without remaining imports. Every file that is left leads into a cycle.
-    for (let before = -1; before !== left.size; ) {
+    for (let before = -1; before !== left.size;) {
       before = left.size;
       for (const [path, imports] of left) if (!imports.some((other) => left.has(other))) left.delete(path);
     }

@@ -59,37 +59,39 @@ function read(path: string): readonly Scenario[] {
   return loadScenarios(readFileSync(file, "utf8"), `scenarios/${path}`, catalogue);
 }
 
-describe.each(
-  all.filter(({ mutants }) => mutants.length > 0).map((protocol) => [protocol.name, protocol] as const),
-)("%s", (name, protocol) => {
-  it("reaches every goal in its general scenario, or says there why not", async () => {
-    const scenario = read(harshScenario(name)).find(({ mutant }) => mutant === undefined)!;
-    const explained = Object.keys(scenario.outOfReach ?? {});
-    const blind = new Set(protocol.goals?.filter((goal) => !explained.includes(goal)));
-    const prepared = prepareOnce(scenario);
-    const recorded = [...blind].flatMap((goal) => foundAt[goalKey(name, goal)] ?? []);
-    for (const seed of new Set([1, ...recorded, ...seedsUpTo(scenario.runs)])) {
-      if (blind.size === 0) break;
-      for (const goal of await inMacrotask(() => runOnce(prepared, seed).goals)) {
-        expect(explained).not.toContain(goal);
-        if (blind.delete(goal) && seed > 1) foundAt[goalKey(name, goal)] = seed;
+describe.each(all.filter(({ mutants }) => mutants.length > 0).map((protocol) => [protocol.name, protocol] as const))(
+  "%s",
+  (name, protocol) => {
+    it("reaches every goal in its general scenario, or says there why not", async () => {
+      const scenario = read(harshScenario(name)).find(({ mutant }) => mutant === undefined)!;
+      const explained = Object.keys(scenario.outOfReach ?? {});
+      const blind = new Set(protocol.goals?.filter((goal) => !explained.includes(goal)));
+      const prepared = prepareOnce(scenario);
+      const recorded = [...blind].flatMap((goal) => foundAt[goalKey(name, goal)] ?? []);
+      for (const seed of new Set([1, ...recorded, ...seedsUpTo(scenario.runs)])) {
+        if (blind.size === 0) break;
+        for (const goal of await inMacrotask(() => runOnce(prepared, seed).goals)) {
+          expect(explained).not.toContain(goal);
+          if (blind.delete(goal) && seed > 1) foundAt[goalKey(name, goal)] = seed;
+        }
       }
-    }
-    expect([...blind]).toEqual([]);
-  });
+      expect([...blind]).toEqual([]);
+    });
 
-  it.each(
-    mutantScenarios([protocol], read, within).map((job) => [job.mutant.name, job] as const),
-  )("is caught when %s", async (mutant, job) => {
-    const prepared = prepareOnce(job.scenario);
-    const key = mutantKey(name, mutant);
-    const recorded = foundAt[key] === undefined ? [] : [foundAt[key]];
-    const seeds = update ? [...recorded, ...seedsUpTo(within)] : recorded;
-    const found = await inMacrotask(() => seeds.find((seed) => runOnce(prepared, seed).verdict === "invalid"));
-    const problem = update
-      ? `${within} runs of ${job.scenario.file} did not catch ${mutant}: ${job.mutant.breaks}`
-      : `No recorded seed of ${job.scenario.file} shows ${mutant}. If the mutant is new or runs have changed on purpose, run: npm run test:record -- -t '^${name} '`;
-    expect(found, problem).toBeDefined();
-    foundAt[key] = found!;
-  });
-});
+    it.each(mutantScenarios([protocol], read, within).map((job) => [job.mutant.name, job] as const))(
+      "is caught when %s",
+      async (mutant, job) => {
+        const prepared = prepareOnce(job.scenario);
+        const key = mutantKey(name, mutant);
+        const recorded = foundAt[key] === undefined ? [] : [foundAt[key]];
+        const seeds = update ? [...recorded, ...seedsUpTo(within)] : recorded;
+        const found = await inMacrotask(() => seeds.find((seed) => runOnce(prepared, seed).verdict === "invalid"));
+        const problem = update
+          ? `${within} runs of ${job.scenario.file} did not catch ${mutant}: ${job.mutant.breaks}`
+          : `No recorded seed of ${job.scenario.file} shows ${mutant}. If the mutant is new or runs have changed on purpose, run: npm run test:record -- -t '^${name} '`;
+        expect(found, problem).toBeDefined();
+        foundAt[key] = found!;
+      },
+    );
+  },
+);

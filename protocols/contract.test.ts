@@ -31,19 +31,15 @@ function calm(protocol: Protocol, more = ""): Scenario {
   return loadScenario(text, `${protocol.name}.yaml`, catalogue);
 }
 
-it.each([
-  "cache",
-  "cassandra",
-  "chain-replication",
-  "file-system",
-  "sharded-store",
-  "stream-processor",
-])("%s has at least six mutants with a source, and says of the others that they are made up", (name) => {
-  const { mutants } = protocols.find((protocol) => protocol.name === name)!;
-  const real = mutants.filter(({ breaks }) => !breaks.endsWith("(made up)."));
-  for (const { breaks } of real) expect(breaks).toMatch(/\([^()]*(?:[A-Z]-|issues? |pull request |§)\d[^()]*\)\.$/);
-  expect(real.length).toBeGreaterThanOrEqual(6);
-});
+it.each(["cache", "cassandra", "chain-replication", "file-system", "sharded-store", "stream-processor"])(
+  "%s has at least six mutants with a source, and says of the others that they are made up",
+  (name) => {
+    const { mutants } = protocols.find((protocol) => protocol.name === name)!;
+    const real = mutants.filter(({ breaks }) => !breaks.endsWith("(made up)."));
+    for (const { breaks } of real) expect(breaks).toMatch(/\([^()]*(?:[A-Z]-|issues? |pull request |§)\d[^()]*\)\.$/);
+    expect(real.length).toBeGreaterThanOrEqual(6);
+  },
+);
 
 describe.each(all.map((protocol) => [protocol.name, protocol] as const))("%s", (name, protocol) => {
   itRuns("boots, and answers everything without faults", () => {

@@ -17,22 +17,19 @@ const own: Model<unknown, { f: string; value: unknown }> = {
   step: (state, { f, value }, output) => (f === "write" ? value : output === undefined || output === state ? state : undefined),
 };
 
-it.each([
-  register,
-  casRegister,
-  keyValue,
-  models["register"]!,
-  own,
-] as Model[])("judges a recorder and its events by $name (%#)", async (model) => {
-  const oneTimeout = await recorded(async (last) => (last === 2 ? Promise.reject(new Error("timeout")) : last));
-  expect(checkLinearizable(oneTimeout, model).verdict).toBe("valid");
-  expect(checkLinearizable((await recorded(async () => 1)).events, model).verdict).toBe("invalid");
-  for (const error of [new TypeError("gett is not a function"), new DidNotHappen("refused")]) {
-    const { verdict, reason } = checkLinearizable(await recorded(() => Promise.reject(error)), model);
-    expect(verdict).toBe("unknown");
-    expect(reason).toContain(`no "read" succeeded, and no other result could have been wrong. The first one threw ${error}`);
-  }
-});
+it.each([register, casRegister, keyValue, models["register"]!, own] as Model[])(
+  "judges a recorder and its events by $name (%#)",
+  async (model) => {
+    const oneTimeout = await recorded(async (last) => (last === 2 ? Promise.reject(new Error("timeout")) : last));
+    expect(checkLinearizable(oneTimeout, model).verdict).toBe("valid");
+    expect(checkLinearizable((await recorded(async () => 1)).events, model).verdict).toBe("invalid");
+    for (const error of [new TypeError("gett is not a function"), new DidNotHappen("refused")]) {
+      const { verdict, reason } = checkLinearizable(await recorded(() => Promise.reject(error)), model);
+      expect(verdict).toBe("unknown");
+      expect(reason).toContain(`no "read" succeeded, and no other result could have been wrong. The first one threw ${error}`);
+    }
+  },
+);
 
 it("still takes operations", () => {
   const read = { process: 0, input: { f: "read" }, output: 1, outcome: "ok", invoked: 0, returned: 1 } as const;

@@ -35,7 +35,7 @@ describe("ranges", () => {
 describe("smaller amounts for the shrinker", () => {
   test("are round, about half the size, and stop at the minimum", () => {
     const steps: number[] = [];
-    for (let now = 812_345; ; ) {
+    for (let now = 812_345; ;) {
       const [next] = shrinkAmount(now, 1_000);
       if (next === undefined) break;
       steps.push(next);

@@ -231,7 +231,7 @@ describe("crash", () => {
   });
 });
 
-describe("power-cut", () => {
+describe("the end of a power-cut", () => {
   test("takes a machine down for its time; what it had synced is still there", () => {
     expect(happens({ "power-cut": "n1" })).toBe(1);
     expect(starts.at(-1)).toEqual({ node: "n1", atUs: 155_000, stored: 10 });
@@ -239,7 +239,7 @@ describe("power-cut", () => {
   });
 });
 
-describe("gone", () => {
+describe("gone, when the faults end", () => {
   const healing = (cluster: Cluster): void => cluster.at(150_000, () => cluster.heal());
 
   test("takes a server down, and the heal does not bring it back", () => {
@@ -328,13 +328,12 @@ describe("clocks", () => {
     expect(heard("n2", "n1", 165, 200).length).toBeLessThan(5);
   });
 
-  test.each([
-    { "clock-jump": "all" },
-    { "clock-offset": "all" },
-    { "clock-drift": "all" },
-  ])("%j has no effect when no clock is read", (item) => {
-    expect(happens(item, false)).toBe(0);
-  });
+  test.each([{ "clock-jump": "all" }, { "clock-offset": "all" }, { "clock-drift": "all" }])(
+    "%j has no effect when no clock is read",
+    (item) => {
+      expect(happens(item, false)).toBe(0);
+    },
+  );
 });
 
 test("every fault has its effect shown in one of these tests, except those that need a protocol's clients or an app", () => {

@@ -43,7 +43,7 @@ export const filePlaces = (transform: typeof Transform): Plugin => ({
         sourcefile: path,
         sourcemap: "inline",
         sourcesContent: false,
-        target: "node20",
+        target: "node26",
         define: {
           "import.meta.url": "seedquakeUrl",
           "import.meta.filename": "seedquakeFilename",

@@ -188,14 +188,18 @@ describe("a model in many files", () => {
   const place = join(folder, "a model #1");
   writeTicketModels(place);
 
-  it.each(
-    ticketModels,
-  )("is imported from %s, with packages, data beside it, and TypeScript that Node alone does not run", async (name) => {
-    const model = await importModel(join(place, name));
-    const verdictOn = async (...responses: readonly number[]): Promise<string> => {
-      const { operations } = await readHistory(file("tickets.jsonl", ticketHistory(...responses)), { format: "auto", model: "" });
-      return checkLinearizable(operations, model).verdict;
-    };
-    expect([model.name, await verdictOn(1, 2, 3), await verdictOn(1, 2, 2)]).toEqual(["tickets", "valid", "invalid"]);
-  });
+  it.each(ticketModels)(
+    "is imported from %s, with packages, data beside it, and TypeScript that Node alone does not run",
+    async (name) => {
+      const model = await importModel(join(place, name));
+      const verdictOn = async (...responses: readonly number[]): Promise<string> => {
+        const { operations } = await readHistory(file("tickets.jsonl", ticketHistory(...responses)), {
+          format: "auto",
+          model: "",
+        });
+        return checkLinearizable(operations, model).verdict;
+      };
+      expect([model.name, await verdictOn(1, 2, 3), await verdictOn(1, 2, 2)]).toEqual(["tickets", "valid", "invalid"]);
+    },
+  );
 });

@@ -72,7 +72,7 @@ export async function bundleFiles(
       metafile: true,
       format: "esm",
       platform: "node",
-      target: "node20",
+      target: "node26",
       sourcemap: "external",
       outfile: "own.mjs",
       // Otherwise esbuild reports paths relative to the working directory at the time when it was first loaded.

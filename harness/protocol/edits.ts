@@ -46,8 +46,7 @@ export type CustomEdits = Readonly<Record<string, CustomEdit>>;
 
 /** The operations that never reach `onRequest`. Each choice is a whole number from 0 to `maxChoice`, and the first selects the edit. */
 export type CustomOperation =
-  | { readonly f: "custom-edit"; readonly choices: readonly number[]; readonly word: string }
-  | { readonly f: "list-custom-edits" };
+  { readonly f: "custom-edit"; readonly choices: readonly number[]; readonly word: string } | { readonly f: "list-custom-edits" };
 
 /** The response to a custom edit: the edit's name and its description, which is null if there was nothing to edit. */
 export interface CustomResult {

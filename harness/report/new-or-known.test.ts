@@ -46,13 +46,14 @@ it.each(reporters.filter(({ name }) => name !== "html"))("the reporter $name mar
   expect(render(suite, plain)).not.toMatch(/\((?:new|known)\)|baseline"?: /);
 });
 
-it.each(
-  reporters.filter(({ name }) => name !== "html" && name !== "json"),
-)("the reporter $name says what happened before it names the check", ({ render }) => {
-  const text = render({ ...suite, campaigns: [{ ...violated, reason: "", failures: [added] }] }, plain);
-  expect(text).toMatch(/Two nodes lead[.;]\s+\**one leader is violated/);
-  expect(text.indexOf("Two nodes lead")).toBeLessThan(text.indexOf("is violated"));
-});
+it.each(reporters.filter(({ name }) => name !== "html" && name !== "json"))(
+  "the reporter $name says what happened before it names the check",
+  ({ render }) => {
+    const text = render({ ...suite, campaigns: [{ ...violated, reason: "", failures: [added] }] }, plain);
+    expect(text).toMatch(/Two nodes lead[.;]\s+\**one leader is violated/);
+    expect(text.indexOf("Two nodes lead")).toBeLessThan(text.indexOf("is violated"));
+  },
+);
 
 describe("the rule that has decided", () => {
   const doubt = { sign: "worse", seed: known.seed, why: "it has got worse" } as const;

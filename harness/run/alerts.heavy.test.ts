@@ -62,13 +62,10 @@ it("judges neither alerts nor availability in a run that ends when its cluster h
 });
 
 describe("the monitor", () => {
-  it.each([
-    "crash: any, for: 20s",
-    "pause: any, for: 20s",
-    "partition: any, for: 20s",
-    "partition: monitor, for: 20s",
-  ])("cannot scrape during %s", (fault) =>
-    expect(scoresOf(down, `faults: [{ ${fault}, at: 20s }]`)["Down"]).toMatchObject({ fired: 1 }));
+  it.each(["crash: any, for: 20s", "pause: any, for: 20s", "partition: any, for: 20s", "partition: monitor, for: 20s"])(
+    "cannot scrape during %s",
+    (fault) => expect(scoresOf(down, `faults: [{ ${fault}, at: 20s }]`)["Down"]).toMatchObject({ fired: 1 }),
+  );
 
   it("shows reports no state, which would hold every page that it has scraped", () => {
     const own = runTraced(prepared(down), 1).states.filter(({ node }) => node === "monitor");

@@ -27,13 +27,14 @@ describe("the verdict of a run", () => {
     expect(decide(invalid, observations, [{ code }])).toBe(invalid);
   });
 
-  it.each(
-    observationCodes.filter((code) => !besideViolations.includes(code)),
-  )("follows the class of %s, unless it is allowed", (code) => {
-    const observations = [{ code, text: "it happened" }];
-    expect(decide(valid, observations).verdict).toBe(verdicts[observationRows[code].class] ?? "valid");
-    expect(decide(valid, observations, [{ code }])).toBe(valid);
-  });
+  it.each(observationCodes.filter((code) => !besideViolations.includes(code)))(
+    "follows the class of %s, unless it is allowed",
+    (code) => {
+      const observations = [{ code, text: "it happened" }];
+      expect(decide(valid, observations).verdict).toBe(verdicts[observationRows[code].class] ?? "valid");
+      expect(decide(valid, observations, [{ code }])).toBe(valid);
+    },
+  );
 
   it("is open if the simulation lacks something, and names a violation that may follow from that", () => {
     const [lacking] = ofClass("lacking");

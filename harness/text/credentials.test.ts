@@ -100,16 +100,18 @@ it("knows a name with a version, and takes no name of a header for a credential"
   );
 });
 
-it.each(
-  words("k3x9q7w2z8 sk_live_840173926584 qWxRTyuKopBsdFGh zqkvmxwrtplbnaoe 7f3a9c1e-5b2d-4e8f"),
-)("%s looks generated", (value) => expect(looksGenerated(value)).toBe(true));
+it.each(words("k3x9q7w2z8 sk_live_840173926584 qWxRTyuKopBsdFGh zqkvmxwrtplbnaoe 7f3a9c1e-5b2d-4e8f"))(
+  "%s looks generated",
+  (value) => expect(looksGenerated(value)).toBe(true),
+);
 
-it.each(
-  words("totalsByUserId totalsByUserIdAndMonthOfYear exportAsCSV international x-correlation-id shop-2024-staging"),
-)("%s does not look generated, and is no credential as the key of a cache", (value) => {
-  expect(looksGenerated(value)).toBe(false);
-  expect(credentialsInCode(`const cacheKey = "${value}";`)).toEqual([]);
-});
+it.each(words("totalsByUserId totalsByUserIdAndMonthOfYear exportAsCSV international x-correlation-id shop-2024-staging"))(
+  "%s does not look generated, and is no credential as the key of a cache",
+  (value) => {
+    expect(looksGenerated(value)).toBe(false);
+    expect(credentialsInCode(`const cacheKey = "${value}";`)).toEqual([]);
+  },
+);
 
 it("finds a password that consists of words in code", () => {
   expect(generatedCredentialsInCode('const password = "plumTreeHouse";')).toEqual([{ PASSWORD: "plumTreeHouse" }]);

@@ -55,14 +55,10 @@ it("masks a very long value, and resolves a reference to the whole of it", () =>
 describe("a password that is a short number", () => {
   const { mask } = new Secrets([{ PASSWORD: "1234" }]);
 
-  it.each([
-    "1234 events",
-    "seed 1234, after 1234ms",
-    "passed 1234 runs",
-    "read key 1234",
-    "o1234 at 0.1234 s",
-    "password 51234",
-  ])("stays in %s", (text) => expect(mask(text)).toBe(text));
+  it.each(["1234 events", "seed 1234, after 1234ms", "passed 1234 runs", "read key 1234", "o1234 at 0.1234 s", "password 51234"])(
+    "stays in %s",
+    (text) => expect(mask(text)).toBe(text),
+  );
 
   it.each([
     "1234",

@@ -27,23 +27,12 @@ describe("durations", () => {
     expect(Object.is(parseDuration("-0ms"), 0)).toBe(true);
   });
 
-  test.each([
-    "",
-    "5",
-    "ms",
-    "5 ms",
-    "5d",
-    "30m1h",
-    "1e3ms",
-    "1.s",
-    ".5s",
-    "5ms..",
-    "--5ms",
-    "+5ms",
-    "1234567890s",
-  ])("%j is rejected", (text) => {
-    expect(parseDuration(text)).toBeUndefined();
-  });
+  test.each(["", "5", "ms", "5 ms", "5d", "30m1h", "1e3ms", "1.s", ".5s", "5ms..", "--5ms", "+5ms", "1234567890s"])(
+    "%j is rejected",
+    (text) => {
+      expect(parseDuration(text)).toBeUndefined();
+    },
+  );
 
   test.each([
     [1_500_000, "1.5s"],

@@ -10,9 +10,7 @@ import type { Op } from "./workload.ts";
 
 /** A value, in which an arbitrary may stand for the whole or for any part. */
 export type WithArbitraries<T> =
-  | T
-  | fc.Arbitrary<T>
-  | (T extends object ? { readonly [K in keyof T]: WithArbitraries<T[K]> } : never);
+  T | fc.Arbitrary<T> | (T extends object ? { readonly [K in keyof T]: WithArbitraries<T[K]> } : never);
 
 /** One value in this many is small or extreme, such as the empty string or the largest integer. */
 const biasFactor = 4;

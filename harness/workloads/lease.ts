@@ -18,11 +18,7 @@ export type LeaseOp =
 
 /** Acquire: the new fencing token, or the holder's. Extend and release: the token, and whether the command succeeded. */
 type LeaseResult =
-  | { readonly granted: number }
-  | { readonly taken: number }
-  | { readonly token: number; readonly done: boolean }
-  | number
-  | null;
+  { readonly granted: number } | { readonly taken: number } | { readonly token: number; readonly done: boolean } | number | null;
 
 /** The greatest token that a response has shown, and whether the newest grant is over: released, or known to have run out. */
 interface Lease {

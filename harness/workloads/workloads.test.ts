@@ -104,15 +104,15 @@ describe.each([keyValue, register].map((workload) => [workload.name, workload as
       expect([...new Set(values)].sort()).toEqual([0, 1, 2, 3, 4]);
     });
 
-    test.each([
-      "unique",
-      "small",
-    ] as const)("lets a fair share of compare-and-sets match, and a fair share not (%s values)", (values) => {
-      const cas = plans(workload, { values }, 100).flatMap((plan) => oneAfterTheOther(plan).filter(({ op }) => op.f === "cas"));
-      const share = cas.filter(({ result }) => result === true).length / cas.length;
-      expect(share).toBeGreaterThan(0.4);
-      expect(share).toBeLessThan(0.9);
-    });
+    test.each(["unique", "small"] as const)(
+      "lets a fair share of compare-and-sets match, and a fair share not (%s values)",
+      (values) => {
+        const cas = plans(workload, { values }, 100).flatMap((plan) => oneAfterTheOther(plan).filter(({ op }) => op.f === "cas"));
+        const share = cas.filter(({ result }) => result === true).length / cas.length;
+        expect(share).toBeGreaterThan(0.4);
+        expect(share).toBeLessThan(0.9);
+      },
+    );
 
     test("expects only values that could be there: written before, or the initial null", () => {
       for (const plan of plans(workload, {})) {

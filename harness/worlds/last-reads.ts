@@ -78,7 +78,7 @@ export function makeLastReads(
     waiting.set(client, { round: 0, at: 0, ops });
     send(client);
   }
-  for (let untilUs = -1; waiting.size > 0 && cluster.stop === undefined && untilUs < deadlineUs; ) {
+  for (let untilUs = -1; waiting.size > 0 && cluster.stop === undefined && untilUs < deadlineUs;) {
     untilUs = deadlineUs;
     cluster.runUntil(untilUs);
     if (isLate || waiting.size === 0 || untilUs < deadlineUs) continue;

@@ -99,16 +99,7 @@ export interface Claim {
 
 /** The search strategies for any system. */
 export type GeneralStrategyName =
-  | "mixture"
-  | "random"
-  | "swarm"
-  | "places"
-  | "fates"
-  | "pct"
-  | "pos"
-  | "coverage"
-  | "crash-points"
-  | "exhaustive";
+  "mixture" | "random" | "swarm" | "places" | "fates" | "pct" | "pos" | "coverage" | "crash-points" | "exhaustive";
 
 /** A kind of run of Linux servers. planner/servers/profiles/index.ts lists them. */
 export type ProfileName = string & {};

@@ -92,10 +92,11 @@ const differences: readonly Difference[] = [
   },
 ];
 
-it.each(
-  differences.map((one) => [one.mutant, one] as const),
-)("%s differs from the correct cell in one decision", (name, difference) => {
-  const mutant = mutants.find((one) => one.name === name)!;
-  expect(difference.story((ctx) => server(ctx, options))).toEqual(difference.correct);
-  expect(difference.story((ctx) => mutant.create(ctx, options))).toEqual(difference.mutated);
-});
+it.each(differences.map((one) => [one.mutant, one] as const))(
+  "%s differs from the correct cell in one decision",
+  (name, difference) => {
+    const mutant = mutants.find((one) => one.name === name)!;
+    expect(difference.story((ctx) => server(ctx, options))).toEqual(difference.correct);
+    expect(difference.story((ctx) => mutant.create(ctx, options))).toEqual(difference.mutated);
+  },
+);

@@ -36,8 +36,7 @@ export type Assignment = Readonly<Record<MemberId, readonly Partition[]>>;
 
 /** A record of the offsets topic: a new generation of the consumer group, or offsets that one of its members has committed. */
 export type GroupRecord =
-  | { readonly generation: number; readonly assignment: Assignment }
-  | { readonly generation: number; readonly offsets: Offsets };
+  { readonly generation: number; readonly assignment: Assignment } | { readonly generation: number; readonly offsets: Offsets };
 
 /** What the controller decides about a partition. */
 export interface PartitionState {

@@ -203,12 +203,13 @@ const differences: readonly Difference[] = [
   },
 ];
 
-it.each(
-  differences.map((one) => [one.mutant, one] as const),
-)("%s differs from the correct lock in one decision", (name, difference) => {
-  expect(difference.story(correct)).toEqual(difference.correct);
-  expect(difference.story(mutated(name))).toEqual(difference.mutated);
-});
+it.each(differences.map((one) => [one.mutant, one] as const))(
+  "%s differs from the correct lock in one decision",
+  (name, difference) => {
+    expect(difference.story(correct)).toEqual(difference.correct);
+    expect(difference.story(mutated(name))).toEqual(difference.mutated);
+  },
+);
 
 it("answers-before-commit and looks-at-its-own-copy answer where no majority is asked", () => {
   const one = (name: string): Fixture => {

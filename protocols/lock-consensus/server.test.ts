@@ -64,19 +64,20 @@ describe("a server of the lock", () => {
     expect(ask(server, "c2", 2, { f: "holder" })).toEqual(["c2 <- answer id=c2.2 result=null"]);
   });
 
-  it.each([
-    0, 1,
-  ])("finds the lock after a restart, from the log or a snapshot, and counts the whole lease again (snapshot-every %i)", (every) => {
-    const before = alone({ "snapshot-every": every });
-    ask(before, "c1", 1, acquire("c1"));
-    before.after(900);
-    const server = before.restarted().after(700);
-    expect(server.takeEffects()).toContain("fact granted owner=c1! client=c1 token=1");
-    server.after(200);
-    expect(ask(server, "c2", 1, acquire("c2"))).toEqual(["c2 <- answer id=c2.1 result={taken:1}"]);
-    server.after(1_000);
-    expect(ask(server, "c2", 2, acquire("c2")).at(-1)).toBe("c2 <- answer id=c2.2 result={granted:2}");
-  });
+  it.each([0, 1])(
+    "finds the lock after a restart, from the log or a snapshot, and counts the whole lease again (snapshot-every %i)",
+    (every) => {
+      const before = alone({ "snapshot-every": every });
+      ask(before, "c1", 1, acquire("c1"));
+      before.after(900);
+      const server = before.restarted().after(700);
+      expect(server.takeEffects()).toContain("fact granted owner=c1! client=c1 token=1");
+      server.after(200);
+      expect(ask(server, "c2", 1, acquire("c2"))).toEqual(["c2 <- answer id=c2.1 result={taken:1}"]);
+      server.after(1_000);
+      expect(ask(server, "c2", 2, acquire("c2")).at(-1)).toBe("c2 <- answer id=c2.2 result={granted:2}");
+    },
+  );
 
   it("stays silent until it knows the leader, and then redirects to it", () => {
     const server = new Fixture("server1", ["server1", "server2", "server3"], (ctx) => new LockServer(ctx as Context, options));

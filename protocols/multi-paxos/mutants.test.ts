@@ -220,19 +220,17 @@ const differences: readonly Difference[] = [
   },
 ];
 
-describe.each(differences.map((difference) => [difference.mutant, difference] as const))("%s", (name, {
-  of,
-  story,
-  correct,
-  mutated,
-}) => {
-  const { create } = mutants.find((mutant) => mutant.name === name)!;
+describe.each(differences.map((difference) => [difference.mutant, difference] as const))(
+  "%s",
+  (name, { of, story, correct, mutated }) => {
+    const { create } = mutants.find((mutant) => mutant.name === name)!;
 
-  it(`differs from the correct protocol in ${of}`, () => {
-    expect(story()).toEqual(correct);
-    expect(story(create)).toEqual(mutated);
-  });
-});
+    it(`differs from the correct protocol in ${of}`, () => {
+      expect(story()).toEqual(correct);
+      expect(story(create)).toEqual(mutated);
+    });
+  },
+);
 
 it("every mutant has a test", () => {
   expect(differences.map(({ mutant }) => mutant)).toEqual(mutants.map(({ name }) => name));

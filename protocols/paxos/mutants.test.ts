@@ -127,19 +127,17 @@ const differences: readonly Difference[] = [
   },
 ];
 
-describe.each(differences.map((difference) => [difference.mutant, difference] as const))("%s", (name, {
-  of,
-  story,
-  correct,
-  mutated,
-}) => {
-  const { create } = mutants.find((mutant) => mutant.name === name)!;
+describe.each(differences.map((difference) => [difference.mutant, difference] as const))(
+  "%s",
+  (name, { of, story, correct, mutated }) => {
+    const { create } = mutants.find((mutant) => mutant.name === name)!;
 
-  it(`differs from the correct protocol in ${of}`, () => {
-    expect(story()).toEqual(correct);
-    expect(story(create)).toEqual(mutated);
-  });
-});
+    it(`differs from the correct protocol in ${of}`, () => {
+      expect(story()).toEqual(correct);
+      expect(story(create)).toEqual(mutated);
+    });
+  },
+);
 
 it("every mutant has a test, here or in articles.test.ts", () => {
   const ofArticles = ["no-proposal-numbers", "one-acceptance-decides", "never-decides"];

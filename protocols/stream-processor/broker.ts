@@ -9,9 +9,7 @@ import type { Event, Message, Row, ToBroker } from "./messages.ts";
 type Op = (Event & { readonly f: "emit" }) | { readonly f: "read" };
 
 export type Entry =
-  | { readonly emit: Request<Op> }
-  | { readonly preCommit: string; readonly rows: readonly Row[] }
-  | { readonly commit: string };
+  { readonly emit: Request<Op> } | { readonly preCommit: string; readonly rows: readonly Row[] } | { readonly commit: string };
 
 const input: StateMachine<readonly Event[], Event> = {
   init: [],

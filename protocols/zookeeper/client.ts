@@ -13,8 +13,7 @@ import { readLatest, readLocal, swap } from "./values.ts";
 
 /** How an operation ended, for the history. */
 export type Outcome =
-  | { readonly kind: "ok"; readonly result: unknown }
-  | { readonly kind: "fail" | "info"; readonly reason: string };
+  { readonly kind: "ok"; readonly result: unknown } | { readonly kind: "fail" | "info"; readonly reason: string };
 
 export class Client implements Node<FromServer | FromResource, ZnodeOp> {
   protected readonly ctx: ClientContext<FromClient | Write>;

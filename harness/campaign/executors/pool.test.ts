@@ -141,22 +141,22 @@ describe("a campaign on worker threads", () => {
     expect(JSON.parse(elsewhere)).toEqual(alone);
   });
 
-  it.each([
-    "runs: 24",
-    "expect: { violation: linearizable, within: 400 runs }",
-  ])("has the same runs and shrunk stories with 1 and 3 workers, in this thread, and without an executor: %s", async (more) => {
-    const { own, scenario } = await unreplicated(more);
-    const found = [runInProcess(scenario, own)];
-    for (const executor of [poolOf(1, toys), poolOf(3, toys), new ThisThread(own)])
-      found.push(await runCampaign(executor, scenario, own, { baseSeed: 1 }));
-    const [first, ...others] = found.map(({ timing: _, ...campaign }) => campaign);
-    expect(others).toEqual([first, first, first]);
-    expect(first!.failures[0]!.shrinkRuns).toBeGreaterThan(0);
-    // An expected violation ends the campaign at the lowest failing seed.
-    expect(first).toMatchObject(
-      more === "runs: 24" ? { verdict: "violation", runs: 24 } : { verdict: "as expected", runs: first!.failures[0]!.seed },
-    );
-  });
+  it.each(["runs: 24", "expect: { violation: linearizable, within: 400 runs }"])(
+    "has the same runs and shrunk stories with 1 and 3 workers, in this thread, and without an executor: %s",
+    async (more) => {
+      const { own, scenario } = await unreplicated(more);
+      const found = [runInProcess(scenario, own)];
+      for (const executor of [poolOf(1, toys), poolOf(3, toys), new ThisThread(own)])
+        found.push(await runCampaign(executor, scenario, own, { baseSeed: 1 }));
+      const [first, ...others] = found.map(({ timing: _, ...campaign }) => campaign);
+      expect(others).toEqual([first, first, first]);
+      expect(first!.failures[0]!.shrinkRuns).toBeGreaterThan(0);
+      // An expected violation ends the campaign at the lowest failing seed.
+      expect(first).toMatchObject(
+        more === "runs: 24" ? { verdict: "violation", runs: 24 } : { verdict: "as expected", runs: first!.failures[0]!.seed },
+      );
+    },
+  );
 
   it("reports the original run of every failing seed when all are requested", async () => {
     const { own, scenario } = await unreplicated("runs: 8");

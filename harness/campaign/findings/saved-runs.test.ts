@@ -92,12 +92,12 @@ describe("the search", () => {
     expect(search(bugs.variation, stripped).found).toMatchObject({ stage: "variation" });
   });
 
-  it.each([
-    `${old}\nedition: ${edition}`,
-    plan,
-  ])("runs only the plan of this edition, or one that has never failed (%#)", (text) => {
-    expect(search(bugs.variation, text)).toEqual({ exact: "valid", variations: 0, seeds: 0, passed: 0 });
-  });
+  it.each([`${old}\nedition: ${edition}`, plan])(
+    "runs only the plan of this edition, or one that has never failed (%#)",
+    (text) => {
+      expect(search(bugs.variation, text)).toEqual({ exact: "valid", variations: 0, seeds: 0, passed: 0 });
+    },
+  );
 });
 
 describe("a regression of an earlier version", () => {

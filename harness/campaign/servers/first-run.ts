@@ -5,8 +5,7 @@ import type { Prepared } from "../../run/prepared.ts";
 import { fullName } from "../../worlds/scenario.ts";
 
 export type FirstRunEvent =
-  | { readonly kind: "stage"; readonly text: string }
-  | { readonly kind: "output"; readonly node: NodeId; readonly text: string };
+  { readonly kind: "stage"; readonly text: string } | { readonly kind: "output"; readonly node: NodeId; readonly text: string };
 
 /** A worker makes no pause in which its messages could be printed, so their number is limited. */
 const maxLines = 10_000;

@@ -86,7 +86,7 @@ describe("skipped rows", () => {
       return () => [runOf(...names.slice(from, from + 2).map((name) => rowWith({ name, seed })))];
     };
     const steps = new MakeUpRuns({ batch }, scenario, {}).addTo(totals, 1);
-    for (let step = steps.next(); !step.done; ) step = steps.next(step.value());
+    for (let step = steps.next(); !step.done;) step = steps.next(step.value());
     return begun;
   }
 
@@ -104,7 +104,7 @@ describe("skipped rows", () => {
     const runs = new MakeUpRuns({ batch }, { ...scenario, services: [] }, { bail, interrupted: () => isInterrupted });
     for (const steps of [runs.runEarly(totals, 5), runs.addTo(totals, 1)]) {
       expect(totals.runs).toBe(1);
-      for (let step = steps.next(); !step.done; ) step = steps.next(step.value());
+      for (let step = steps.next(); !step.done;) step = steps.next(step.value());
       isInterrupted = true;
     }
     expect(totals.runs).toBe(bail ? 1 : 2);
@@ -130,7 +130,7 @@ describe("a campaign that begins after the table's seeds", () => {
     const seeds: number[] = [];
     const batch = (task: { firstSeed: number }) => () => [tableRun(task.firstSeed)];
     const steps = new MakeUpRuns({ batch }, scenario, { onRun: ({ seed }) => seeds.push(seed) }).addTo(totals, baseSeed);
-    for (let step = steps.next(); !step.done; ) step = steps.next(step.value());
+    for (let step = steps.next(); !step.done;) step = steps.next(step.value());
     expect(totals.metrics.search?.makeUpRuns ?? 0).toBe(seeds.length);
     return seeds;
   }

@@ -82,9 +82,7 @@ export interface Activity {
  * or ("timeout") the response to its outgoing call never arrives.
  */
 export type Preemption =
-  | { readonly after: number; readonly fault?: StepFault }
-  | { readonly before: number }
-  | { readonly wait: number };
+  { readonly after: number; readonly fault?: StepFault } | { readonly before: number } | { readonly wait: number };
 
 export type StepFault = "kill" | "disconnect" | "timeout";
 

@@ -133,7 +133,7 @@ export function orderReadChain(columns: Columns, ADD: number, READ: number): Int
   const since = new Int32Array(ids).fill(-1);
   let latest = 0;
   let shown = 0;
-  for (let n = 0; n < reads.length; ) {
+  for (let n = 0; n < reads.length;) {
     const length = from![reads[n]! + 1]! - from![reads[n]!]!;
     if (length > shown) {
       const base = latest;

@@ -36,7 +36,7 @@ export function narrowWitness(form: Form, columns: Columns, found: Invalid): Inv
   witness = judge(shorter) ?? witness;
   // Then without values, halves first.
   for (let size = witness.length >>> 1; size >= 1 && budget > 0; size >>>= 1) {
-    for (let from = 0; budget > 0 && witness.length > SMALL / 3; ) {
+    for (let from = 0; budget > 0 && witness.length > SMALL / 3;) {
       const values = [...new Set(witness.map((i) => (columns.kind[i] === LOST ? -1 : columns.a[i]!)))].filter(
         (value) => value >= 0,
       );

@@ -88,7 +88,7 @@ function reportSmallerValue(
   const less = (other: number) => put[other]! >= 0 && value[other]! < value[item]!;
   const starts = er.map((start, other) => (less(other) ? start : to + 1));
   const chain: number[] = [];
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     let best = -1;
     for (let other = 0; other < count; other++) {
       if (starts[other]! <= at && di[other]! > at && (best < 0 || di[other]! > di[best]!)) best = other;

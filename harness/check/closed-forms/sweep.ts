@@ -35,7 +35,7 @@ export function findClash(f: Int32Array, s: Int32Array, count: number, ranks: nu
 /** Intervals that together cover all of [from, to], as few as the greedy choice takes; `starts` and `stops` by interval, open. */
 export function coverOf(from: number, to: number, starts: Int32Array, stops: Int32Array, count: number): readonly number[] {
   const chain: number[] = [];
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     let best = -1;
     for (let i = 0; i < count; i++) {
       if (starts[i]! <= at && stops[i]! > at && (best < 0 || stops[i]! > stops[best]!)) best = i;

@@ -31,7 +31,7 @@ export function orderZones(columns: Columns): Int32Array | undefined {
     schedule.put(i, latest);
   };
   const chain = (root: number): void => {
-    for (let value = root; ; ) {
+    for (let value = root; ;) {
       if (values.writer[value]! >= 0) next(values.writer[value]!);
       now[latest] = value;
       for (let reader = head[value]!; reader >= 0; reader = following[reader]!) next(reader);

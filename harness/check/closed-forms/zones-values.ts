@@ -56,7 +56,7 @@ export function valuesOf(columns: Columns): Values | ClosedFormResult {
     const what = kind[i]!;
     if (what === 0 || what === MISS || (what !== READ && ret[i] === end)) continue;
     let asking = i;
-    for (let value = what === CAS ? b[i]! : a[i]!; happened[value] === 0; ) {
+    for (let value = what === CAS ? b[i]! : a[i]!; happened[value] === 0;) {
       const by = writer[value]!;
       if (by < 0) {
         if (phantom < 0 || ret[i]! < ret[phantom]!) {
@@ -120,7 +120,7 @@ export function chainsOf({ kind, b, ids, inv, ret, end }: Columns, values: Value
     if (happened[root] === 0 || (root > 0 && kind[writer[root]!] !== WRITE)) continue;
     let first = -1;
     let last = -1;
-    for (let value = root; ; ) {
+    for (let value = root; ;) {
       const source = writer[value]!;
       const reader = firstRead[value]!;
       if (source >= 0) {

@@ -110,7 +110,7 @@ function reportBackwardChain(columns: Columns, values: Values, late: number, roo
 function chainUpTo({ kind, a, b }: Columns, { writer, next }: Values, root: number, last: number): readonly number[] {
   const target = kind[last] === CAS ? b[last]! : a[last]!;
   const links: number[] = [];
-  for (let value = root; value !== target && next[value]! >= 0 && links.length <= 12; ) {
+  for (let value = root; value !== target && next[value]! >= 0 && links.length <= 12;) {
     const link = next[value]!;
     links.push(link);
     value = b[link]!;

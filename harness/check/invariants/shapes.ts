@@ -93,15 +93,7 @@ export interface OneAtATime extends Named {
 
 /** One item under `invariants:`. */
 export type InvariantShape =
-  | AtMostOne
-  | Agree
-  | OnlyGrows
-  | SurvivesRestart
-  | Never
-  | Eventually
-  | Before
-  | EqualAtEnd
-  | OneAtATime;
+  AtMostOne | Agree | OnlyGrows | SurvivesRestart | Never | Eventually | Before | EqualAtEnd | OneAtATime;
 
 /** The fields under `per`, as a list. */
 export function perOf(shape: InvariantShape): readonly string[] {

@@ -4,8 +4,7 @@ import type { Model } from "../model.ts";
 import { byKey, formatCall } from "./shared.ts";
 
 export type KvInput =
-  | { readonly f: "get"; readonly key: string }
-  | { readonly f: "put" | "append"; readonly key: string; readonly value: string };
+  { readonly f: "get"; readonly key: string } | { readonly f: "put" | "append"; readonly key: string; readonly value: string };
 
 /** Strings by key, "" at first: `get`, `put`, and `append` to the end. */
 export const kv: Model<string, KvInput, unknown> = {

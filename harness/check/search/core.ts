@@ -131,7 +131,7 @@ class CoreReducer<O extends Operation> {
       this.#cutBefore(undefined);
     }
     for (let size = this.kept.length >>> 1; size >= 1; size >>>= 1) {
-      for (let from = 0; from < this.kept.length && !this.#budget.spent; ) {
+      for (let from = 0; from < this.kept.length && !this.#budget.spent;) {
         if (!this.#keep((_, i) => i < from || i >= from + size)) from += size;
       }
     }
@@ -150,7 +150,7 @@ class CoreReducer<O extends Operation> {
     this.kept = closure.sort((a, b) => a.invoked - b.invoked);
     if (this.#budget.spent) return;
     const phantoms = this.#orphans(this.kept);
-    for (let from = 0; from < this.kept.length && !this.#budget.spent; ) {
+    for (let from = 0; from < this.kept.length && !this.#budget.spent;) {
       const fewer = this.kept.toSpliced(from, 1);
       if (this.#orphans(fewer).some((one) => !phantoms.includes(one)) || !this.#keep((_, i) => i !== from)) from++;
       else from = 0;

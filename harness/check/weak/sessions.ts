@@ -94,7 +94,7 @@ export function checkSessions(history: History, guarantee: SessionGuarantee, ini
     };
     /** Learns what the process of a write had done before it. */
     const follow = (seen: Access): void => {
-      for (const todo = [seen]; todo.length > 0; ) {
+      for (const todo = [seen]; todo.length > 0;) {
         const { process, invoked } = todo.pop()!.operation;
         const other = sessions.get(process)!;
         let next = taken.get(process) ?? 0;

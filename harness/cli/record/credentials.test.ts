@@ -60,15 +60,15 @@ it("stores no credential, restores those that were given, and keeps the links of
   }
 });
 
-it.each([
-  'email: "a@b.test", password: "plum-tree!"',
-  'password:"plum-tree!" email:"a@b.test"',
-])("finds the password among the GraphQL arguments %s", (list) => {
-  const recorded = [post("/graphql", {}, JSON.stringify({ query: `mutation { login(${list}) { id } }` }))];
-  const { entries, typed } = withoutCredentials(recorded, []);
-  expect(JSON.stringify(entries)).not.toContain("plum-tree");
-  vi.stubEnv(typed[0].variable, "plum-tree!");
-  expect(withVariables(entries, missing)).toEqual(recorded);
-  const { exchanges } = readRecording({ log: { entries: recorded } }) as Recording;
-  expect(credentialsOf(exchanges)).toEqual([{ HAR_QUERY_PASSWORD: "plum-tree!" }]);
-});
+it.each(['email: "a@b.test", password: "plum-tree!"', 'password:"plum-tree!" email:"a@b.test"'])(
+  "finds the password among the GraphQL arguments %s",
+  (list) => {
+    const recorded = [post("/graphql", {}, JSON.stringify({ query: `mutation { login(${list}) { id } }` }))];
+    const { entries, typed } = withoutCredentials(recorded, []);
+    expect(JSON.stringify(entries)).not.toContain("plum-tree");
+    vi.stubEnv(typed[0].variable, "plum-tree!");
+    expect(withVariables(entries, missing)).toEqual(recorded);
+    const { exchanges } = readRecording({ log: { entries: recorded } }) as Recording;
+    expect(credentialsOf(exchanges)).toEqual([{ HAR_QUERY_PASSWORD: "plum-tree!" }]);
+  },
+);

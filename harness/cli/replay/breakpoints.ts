@@ -130,7 +130,7 @@ class Breakpoints {
 
   private positions(range: Debugger.GetPossibleBreakpointsParameterType): Debugger.BreakLocation[] {
     const positions: Debugger.BreakLocation[] = [];
-    for (let start: Debugger.Location | undefined = range.start; start !== undefined; ) {
+    for (let start: Debugger.Location | undefined = range.start; start !== undefined;) {
       const before = positions.length;
       this.session.post("Debugger.getPossibleBreakpoints", { ...range, start }, (error, result) => {
         if (error === null) positions.push(...result.locations);

@@ -1,6 +1,5 @@
 /**
- * `npm run build`: makes dist/ from the sources, unless nothing has changed since the last time. Node 20 cannot run TypeScript, so the
- * script in package.json first turns this folder into dist/build.mjs.
+ * `npm run build`: makes dist/ from the sources, unless nothing has changed since the last time.
  *
  * `npm run build -- --quick` leaves the declarations, schemas and code cache to the next normal build.
  */

@@ -18,7 +18,7 @@ const external = ["esbuild", "libpg-query", "pino", "vitest"];
 export async function bundleProgram(): Promise<readonly string[]> {
   // With the code cache, which belongs to the old bundle.
   rmSync("dist/bundle", { recursive: true, force: true });
-  const common = { bundle: true, format: "cjs", platform: "node", target: "node20", logLevel: "warning" } as const;
+  const common = { bundle: true, format: "cjs", platform: "node", target: "node26", logLevel: "warning" } as const;
   // The ES modules of libraries have no wrapper around each file.
   const preferModules = { conditions: ["import", "module"], mainFields: ["module", "main"] };
   // For the size of the package. Names stay, for stacks. Node prints the whole line of an uncaught error, so lines are kept short.

@@ -61,7 +61,7 @@ async function bundle(sources: Record<string, string>): Promise<void> {
     input: Object.fromEntries(Object.entries(sources).map(([name, source]) => [name, declarationOf(source)])),
     external: (id) => !id.startsWith(".") && !isAbsolute(id),
     plugins: [
-      dts({ dtsInput: true, tsconfig: false }),
+      dts({ dtsOnly: true, tsconfig: false, generator: "oxc" }),
       // The output does not list the files that only re-export.
       { name: "list-inputs", moduleParsed: ({ id }) => void read.push(relative(".", id)) },
     ],

@@ -22,7 +22,7 @@ export async function bundleDomLibrary(): Promise<readonly string[]> {
     bundle: true,
     platform: "node",
     format: "cjs",
-    target: "node20",
+    target: "node26",
     // Pages read the names of its classes.
     minifyWhitespace: true,
     minifySyntax: true,

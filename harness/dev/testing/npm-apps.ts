@@ -53,10 +53,14 @@ it("coaty applies a late write twice, and the story shows that message", () => {
 }, 600_000);
 
 describe("packages from npm, unchanged", () => {
-  it.each(scenarios)("%s does as expected", (name) => {
-    const { status, out } = seedquake("run", `${name}.yaml`, "--out", `reports-${name}`, "--shrink", "none", ...moreSeeds);
-    expect(status, out).toBe(0);
-  }, 3_600_000);
+  it.each(scenarios)(
+    "%s does as expected",
+    (name) => {
+      const { status, out } = seedquake("run", `${name}.yaml`, "--out", `reports-${name}`, "--shrink", "none", ...moreSeeds);
+      expect(status, out).toBe(0);
+    },
+    3_600_000,
+  );
 
   it("gives the same runs in other processes, on this Node and on the newest LTS", () => {
     const nodes = [process.execPath, installNode("24", project)];

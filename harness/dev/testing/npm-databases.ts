@@ -49,22 +49,17 @@ async function run(file: string, role: string) {
 }
 
 describe("a client of PostgreSQL", () => {
-  it.each([
-    "pg",
-    "postgres",
-    "knex",
-    "drizzle",
-    "typeorm",
-    "sequelize",
-    "prisma",
-  ])("%s commits, rolls back and waits for locks, and each statement has the user's line", async (name) => {
-    const file = `postgres/${name}.js`;
-    const { printed, statements } = await run(file, 'db: postgres({ sql: ["./postgres/schema.sql"] })');
-    expect(printed).toEqual(["result 23505 undone 1501"]);
-    expect(new Set(statements.flatMap(({ text }) => /\b100[1-5]\b/.exec(text)?.[0] ?? [])).size).toBe(5);
-    expect(statements).toContainEqual(expect.objectContaining({ waitsFor: "app", lockOn: "accounts" }));
-    for (const { verb, site } of statements) if (verb === "COMMIT") expect(site).toContain(file);
-  });
+  it.each(["pg", "postgres", "knex", "drizzle", "typeorm", "sequelize", "prisma"])(
+    "%s commits, rolls back and waits for locks, and each statement has the user's line",
+    async (name) => {
+      const file = `postgres/${name}.js`;
+      const { printed, statements } = await run(file, 'db: postgres({ sql: ["./postgres/schema.sql"] })');
+      expect(printed).toEqual(["result 23505 undone 1501"]);
+      expect(new Set(statements.flatMap(({ text }) => /\b100[1-5]\b/.exec(text)?.[0] ?? [])).size).toBe(5);
+      expect(statements).toContainEqual(expect.objectContaining({ waitsFor: "app", lockOn: "accounts" }));
+      for (const { verb, site } of statements) if (verb === "COMMIT") expect(site).toContain(file);
+    },
+  );
 });
 
 describe("a client of Redis", () => {

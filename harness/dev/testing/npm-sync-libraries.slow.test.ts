@@ -35,7 +35,11 @@ it.each([
   3_600_000,
 );
 
-it.each(["yjs", "pouchdb", "replicache", "automerge", "workbox"])("passes the first seeds of %s", (library) => {
-  const { status, out, err } = run(library, "tabs", "--runs", process.env["SEEDQUAKE_SEEDS"] ?? "3");
-  expect(status, out + err).toBe(0);
-}, 3_600_000);
+it.each(["yjs", "pouchdb", "replicache", "automerge", "workbox"])(
+  "passes the first seeds of %s",
+  (library) => {
+    const { status, out, err } = run(library, "tabs", "--runs", process.env["SEEDQUAKE_SEEDS"] ?? "3");
+    expect(status, out + err).toBe(0);
+  },
+  3_600_000,
+);

@@ -42,7 +42,8 @@ it.each([
 );
 
 it.each(["raft", "register", "node", "devices", "page"])("the baseline still knows the failures of %s.yaml", (name) =>
-  expectCommand(`run scenarios/${name}.yaml --baseline baseline.json --workers 1 --futures 1`, 0, "1 known"));
+  expectCommand(`run scenarios/${name}.yaml --baseline baseline.json --workers 1 --futures 1`, 0, "1 known"),
+);
 
 it("the regressions fail while their bugs are there", () =>
   expectCommand("run scenarios/regressions.yaml --workers 1 --shrink none", 1, "6 scenarios: 6 violation"));

@@ -95,7 +95,7 @@ export class ClientMachine extends Machine<NodeProcess> {
       countRequests,
       machine: { id: this.id, enqueue: (work: () => void) => this.deferred.push(() => this.deliver(work)) },
     };
-    getReady(proc, (this.process?.exports as { readonly default: App }).default, readiness, asked).catch((error: Error) =>
+    getReady(proc, (this.process!.exports as { readonly default: App }).default, readiness, asked).catch((error: Error) =>
       readiness.mayFail ? undefined : this.escaped(new CannotHostError(error.message)),
     );
   }

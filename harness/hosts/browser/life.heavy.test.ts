@@ -179,15 +179,18 @@ describe("errors", () => {
     [slow, before, false, "valid"],
     [slow, restart, true, "valid"],
     [locked, restart, true, "invalid"],
-  ] as const)("of an abort are excused only if a fault may have delayed the wait: %s, %j, %s", async (wait, when, asks, verdict) => {
-    const page = `if (${asks}) setTimeout(() => fetch("http://server:3000/"), 1000);
+  ] as const)(
+    "of an abort are excused only if a fault may have delayed the wait: %s, %j, %s",
+    async (wait, when, asks, verdict) => {
+      const page = `if (${asks}) setTimeout(() => fetch("http://server:3000/"), 1000);
       setTimeout(() => (${wait})(AbortSignal.timeout(1200)), 1500);`;
-    const server = `import http from "node:http";
+      const server = `import http from "node:http";
       http.createServer(({ url }, r) => setTimeout(() => r.end(), url === "/slow" ? 2000 : 200)).listen(3000);`;
-    const { run } = await runPage({ page, server, faults: ["kill" in when ? when : { pause: "server", ...when }] });
-    expect(run.verdict).toBe(verdict);
-    expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
-  });
+      const { run } = await runPage({ page, server, faults: ["kill" in when ? when : { pause: "server", ...when }] });
+      expect(run.verdict).toBe(verdict);
+      expect(run.observations?.map((one) => one.code)).toContain(verdict === "valid" ? "excused-error" : "uncaught-error");
+    },
+  );
 
   it("can be forbidden", async () => {
     const { run } = await runPage({ page, scenario: { invariants: [{ never: "uncaught-error" }] } });
@@ -227,16 +230,14 @@ describe("errors", () => {
     expect(run.verdict).toBe("invalid");
   });
 
-  it.each([
-    "new AudioContext()",
-    'new MouseEvent("click")',
-    "new PerformanceObserver(() => {})",
-    "document.domain.length",
-  ])("cost a violation its verdict if the page has caught the error of %s", async (use) => {
-    const page = `try { ${use}; } catch {}\nthrow 1;`;
-    const { run } = await runPage({ page, scenario: { invariants: [{ never: "uncaught-error" }] } });
-    expect(run.verdict).toBe("unknown");
-  });
+  it.each(["new AudioContext()", 'new MouseEvent("click")', "new PerformanceObserver(() => {})", "document.domain.length"])(
+    "cost a violation its verdict if the page has caught the error of %s",
+    async (use) => {
+      const page = `try { ${use}; } catch {}\nthrow 1;`;
+      const { run } = await runPage({ page, scenario: { invariants: [{ never: "uncaught-error" }] } });
+      expect(run.verdict).toBe("unknown");
+    },
+  );
 
   it.each([
     [

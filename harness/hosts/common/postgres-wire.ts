@@ -44,7 +44,7 @@ export function stringsOf(whole: Buffer, count?: number): string[] {
 /** A counted list of values, as in a row or among the parameters of a statement. NULL is undefined. */
 export function valuesAt(whole: Buffer, from: number): (Buffer | undefined)[] {
   const values: (Buffer | undefined)[] = [];
-  for (let at = from + 2; at + 4 <= whole.length && values.length < whole.readUInt16BE(from); ) {
+  for (let at = from + 2; at + 4 <= whole.length && values.length < whole.readUInt16BE(from);) {
     const length = whole.readInt32BE(at);
     values.push(length < 0 ? undefined : whole.subarray(at + 4, at + 4 + length));
     at += 4 + Math.max(0, length);

@@ -50,14 +50,11 @@ it.each([
   expect(cluster.stop?.sentence).toContain(`after it used ${feature}, which`);
 });
 
-it.each([
-  "terminal print",
-  "ring open",
-  "ring print epoll",
-  "ring print sleep",
-  "child ring succeed",
-])("the steps %s end with a crash", (steps) => {
-  const { lines, unsupported } = programs.run([program, ...steps.split(" ")]);
-  expect(lines.at(-1)).toContain("exit 134");
-  expect(unsupported).toEqual([]);
-});
+it.each(["terminal print", "ring open", "ring print epoll", "ring print sleep", "child ring succeed"])(
+  "the steps %s end with a crash",
+  (steps) => {
+    const { lines, unsupported } = programs.run([program, ...steps.split(" ")]);
+    expect(lines.at(-1)).toContain("exit 134");
+    expect(unsupported).toEqual([]);
+  },
+);

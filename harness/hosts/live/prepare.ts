@@ -229,7 +229,7 @@ async function bundle(
       write: false,
       metafile: true,
       platform: "node",
-      target: "node20",
+      target: "node26",
       conditions: [],
       // Node runs every import, whatever `sideEffects` in a package.json says.
       ignoreAnnotations: true,

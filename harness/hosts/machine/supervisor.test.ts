@@ -34,12 +34,15 @@ test("an accidental crash is a violation even while the app starts", () => {
 test.each([
   [0, []],
   [1_000_000, ["cannot start"]],
-])("a server that listens and then dies of a broken connection three times, %i µs after a fault, states %j", (sinceFaultUs, expected) => {
-  const supervise = appSupervisor();
-  const facts: string[] = [];
-  const ctx = { isCalm: false, sinceFaultUs, exited() {}, fact: (name: string) => facts.push(name) };
-  const peerError = { what: "a connection to db failed", isLastEvent: true };
-  const ended = { code: 1, crash: { message: "ECONNRESET" }, peerError, hasListened: true, uptimeMs: 5, wasTerminating: false };
-  for (let i = 0; i < 3; i++) supervise(ended as EndedProcess, { ctx } as unknown as ProcessHost);
-  expect(facts).toEqual(expected);
-});
+])(
+  "a server that listens and then dies of a broken connection three times, %i µs after a fault, states %j",
+  (sinceFaultUs, expected) => {
+    const supervise = appSupervisor();
+    const facts: string[] = [];
+    const ctx = { isCalm: false, sinceFaultUs, exited() {}, fact: (name: string) => facts.push(name) };
+    const peerError = { what: "a connection to db failed", isLastEvent: true };
+    const ended = { code: 1, crash: { message: "ECONNRESET" }, peerError, hasListened: true, uptimeMs: 5, wasTerminating: false };
+    for (let i = 0; i < 3; i++) supervise(ended as EndedProcess, { ctx } as unknown as ProcessHost);
+    expect(facts).toEqual(expected);
+  },
+);

@@ -62,13 +62,13 @@ write(
 );
 write("majority.yaml", "program: ./majority.js", "nodes: 3", echoes, "invariants: [{ agree: majority.of }]", "runs: 1");
 
-it.each([
-  [[]],
-  [["--live"]],
-])("quorum tolerates a silent node, and its error only ends a handler, with the flags %j", async (flags) => {
-  const { status, said } = await run("majority.yaml", ...flags);
-  expect(status, said).toBe(0);
-});
+it.each([[[]], [["--live"]]])(
+  "quorum tolerates a silent node, and its error only ends a handler, with the flags %j",
+  async (flags) => {
+    const { status, said } = await run("majority.yaml", ...flags);
+    expect(status, said).toBe(0);
+  },
+);
 
 write(
   "late.js",

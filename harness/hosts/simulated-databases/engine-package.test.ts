@@ -23,15 +23,15 @@ function project(installed: Readonly<Record<string, string>>, devDependencies: o
 const found = (folder: string): string[] =>
   findEngine(engine, [join(folder, "scenarios")]).map((one) => relative(join(folder, "node_modules"), one));
 
-it.each([pglite, sqlite])("any version of $name is accepted as a peer, and the tests use the required one", ({
-  name,
-  version,
-}) => {
-  const { peerDependencies, devDependencies } = JSON.parse(
-    readFileSync(new URL("../../../package.json", import.meta.url), "utf8"),
-  );
-  expect([peerDependencies[name], devDependencies[name]]).toEqual(["*", version]);
-});
+it.each([pglite, sqlite])(
+  "any version of $name is accepted as a peer, and the tests use the required one",
+  ({ name, version }) => {
+    const { peerDependencies, devDependencies } = JSON.parse(
+      readFileSync(new URL("../../../package.json", import.meta.url), "utf8"),
+    );
+    expect([peerDependencies[name], devDependencies[name]]).toEqual(["*", version]);
+  },
+);
 
 it("finds the required version under its name, the suggested alias or a declared one", () => {
   expect(found(project({ "@some/engine": "2.0.0" }))).toEqual([join("@some", "engine")]);

@@ -42,7 +42,7 @@ function endOfComment(sql: string, start: number, dialect: Dialect): number {
     return opening === undefined ? endOf(sql, "*/", start + 2) : skipWhile(sql, start + opening.length, isDigit);
   }
   let at = start + 2;
-  for (let depth = 1; depth > 0 && at < sql.length; ) {
+  for (let depth = 1; depth > 0 && at < sql.length;) {
     const change = sql.startsWith("/*", at) ? 1 : sql.startsWith("*/", at) ? -1 : 0;
     depth += change;
     at += change === 0 ? 1 : 2;

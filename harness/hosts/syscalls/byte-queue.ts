@@ -22,7 +22,7 @@ export class ByteQueue {
     const { chunks } = this;
     const bytes = this.peek(max);
     this.length -= bytes.length;
-    for (let left = bytes.length; left > 0; ) {
+    for (let left = bytes.length; left > 0;) {
       const first = chunks[0]!;
       if (first.length > left) chunks[0] = first.subarray(left);
       else chunks.shift();

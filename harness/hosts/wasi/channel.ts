@@ -54,7 +54,7 @@ export class Channel<Sent, Received> {
     } else {
       // A copy, since a view would be sent with all the memory behind it.
       const copy = bytes && new Uint8Array(bytes);
-      end.port.postMessage([text, copy], copy && [copy.buffer]);
+      end.port.postMessage([text, copy], copy ? [copy.buffer] : []);
       header[lengthIndex] = onPort;
     }
     Atomics.add(header, 1 - end.side, 1);

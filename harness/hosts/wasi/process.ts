@@ -149,7 +149,7 @@ export class WasiProcess implements Process {
   private run(first: ToGuest): void {
     const timeoutMs = hungModules.has(this.program.file) ? repeatedWatchdogMs : watchdogMs;
     this.isWaiting = false;
-    for (let message = first; ; ) {
+    for (let message = first; ;) {
       const { lines, sites = [], goroutines, state, bytes } = exchangeWith(this.options.threadIndex, message, timeoutMs);
       printing.onProgress();
       for (const site of sites) this.sites.add(...site);

@@ -15,15 +15,12 @@ function saved(text: string, file = scenario): string {
 }
 const loaded = (text: string): string => readConnect(text, join(folder, "found.yaml"), "found.yaml:3").written;
 
-it.each([
-  "redis://db",
-  "postgres://user@db",
-  "host=db password=$P",
-  "redis://:$PASSWORD@db",
-  "$URL",
-])("a counterexample has %s as it is", (text) => {
-  expect(saved(text)).toBe(text);
-});
+it.each(["redis://db", "postgres://user@db", "host=db password=$P", "redis://:$PASSWORD@db", "$URL"])(
+  "a counterexample has %s as it is",
+  (text) => {
+    expect(saved(text)).toBe(text);
+  },
+);
 
 it.each([
   "redis://u:hunter@2@db",

@@ -46,7 +46,7 @@ function gap(rows: readonly TimelineRow[], timeWidth: number): string {
 
 function collapseQuietRows(rows: readonly TimelineRow[], quiet: number, margin: number, timeWidth: number): Line[] {
   const out: Line[] = [];
-  for (let start = 0; start < rows.length; ) {
+  for (let start = 0; start < rows.length;) {
     let end = start;
     while (end < rows.length && rows[end]!.quiet >= quiet) end++;
     // Insert a gap only if it saves a line.

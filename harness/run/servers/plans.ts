@@ -38,7 +38,7 @@ interface ServerDryRuns extends DryRuns {
 }
 
 export class ServerPlans extends Plans {
-  protected declare readonly dryRuns: ServerDryRuns;
+  declare protected readonly dryRuns: ServerDryRuns;
   /** The search of Linux servers looks for leaders and failovers among the nodes that clients use. Devices are neither. */
   private readonly hasServers = this.prepared.world.policy.kind === "servers" && this.prepared.system.hasLocalRequests !== true;
   protected override readonly usualStrategy: UsualStrategy = this.hasServers ? planByProfiles : this.unlessAimed(planApps);

@@ -141,7 +141,7 @@ test("a plan shrinks by leaving out parts, which moves no other part; also one t
 
   expect(arbitrary.canShrinkWithoutContext(plan)).toBe(true);
   let best = plan;
-  for (let next: Plan | undefined = plan; next !== undefined; ) {
+  for (let next: Plan | undefined = plan; next !== undefined;) {
     best = next;
     next = arbitrary
       .shrink(best, undefined)

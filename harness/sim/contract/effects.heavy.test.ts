@@ -133,20 +133,19 @@ describe("a crash between two effects", () => {
     expect(records(whole, "timer", "n1").map(({ atUs }) => atUs)).toEqual([ms(7)]);
   });
 
-  it.each([
-    "persists",
-    "sends",
-    "two-effects",
-  ] as const)("armed for a handler that %s falls strictly inside, and eventually at every place", (where) => {
-    const places = new Set<number>();
-    for (let seed = 1; seed <= 150; seed++) {
-      const { cluster } = runCut(where, { seed });
-      const [crash] = records(cluster, "crash", "n1");
-      places.add(crash!.cut!.after);
-    }
-    // Behind the eighth there is only a goal, which no other node and no disk would miss.
-    expect([...places].sort()).toEqual([1, 2, 3, 4, 5, 6, 7]);
-  });
+  it.each(["persists", "sends", "two-effects"] as const)(
+    "armed for a handler that %s falls strictly inside, and eventually at every place",
+    (where) => {
+      const places = new Set<number>();
+      for (let seed = 1; seed <= 150; seed++) {
+        const { cluster } = runCut(where, { seed });
+        const [crash] = records(cluster, "crash", "n1");
+        places.add(crash!.cut!.after);
+      }
+      // Behind the eighth there is only a goal, which no other node and no disk would miss.
+      expect([...places].sort()).toEqual([1, 2, 3, 4, 5, 6, 7]);
+    },
+  );
 
   it("waits for a handler that fits", () => {
     const onlySends = (ctx: Context): void => ctx.broadcast({ type: "x" }, ["n2", "n2"]);

@@ -17,16 +17,7 @@ import type { DiskUse } from "./disk-steps.ts";
 
 /** What a fault asks of a machine. Only a machine with `isSupervised` gets "pause" and "resume", and a `ContainerKill`. */
 export type MachineOrder =
-  | "terminate"
-  | "start"
-  | "rejoin"
-  | "pause"
-  | "resume"
-  | KillOrder
-  | ContainerKill
-  | StopOrder
-  | BreakOrder
-  | DamageOrder;
+  "terminate" | "start" | "rejoin" | "pause" | "resume" | KillOrder | ContainerKill | StopOrder | BreakOrder | DamageOrder;
 
 /** Kills the machine's process after this many effects of its last handler. */
 interface KillOrder {

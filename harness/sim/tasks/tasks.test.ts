@@ -24,30 +24,26 @@ function restart(cluster: Cluster, node: string, atMs: number): void {
 }
 
 describe("a call", () => {
-  it.each([
-    [7],
-    [null],
-    [undefined],
-    [[1, 2]],
-    [{ ok: true }],
-    [{ type: "granted" }],
-    [{ type: 3 }],
-    [{ result: 1 }],
-  ])("resolves to what the peer returns, such as %j", async (value) => {
-    const seen: unknown[] = [];
-    const cluster = await run({
-      n1: (ctx) => ({ onStart: async () => void seen.push(await ctx.rpc("n2", { type: "ask", n: 1 }, options), ctx.elapsed()) }),
-      n2: () => ({
-        onMessage(from, message) {
-          seen.push(from, message);
-          return value;
-        },
-      }),
-    });
-    expect(seen).toStrictEqual(["n1", { type: "ask", n: 1 }, value, 2]);
-    expect(cluster.stop).toBeUndefined();
-    expect(records(cluster, "timer")).toEqual([]);
-  });
+  it.each([[7], [null], [undefined], [[1, 2]], [{ ok: true }], [{ type: "granted" }], [{ type: 3 }], [{ result: 1 }]])(
+    "resolves to what the peer returns, such as %j",
+    async (value) => {
+      const seen: unknown[] = [];
+      const cluster = await run({
+        n1: (ctx) => ({
+          onStart: async () => void seen.push(await ctx.rpc("n2", { type: "ask", n: 1 }, options), ctx.elapsed()),
+        }),
+        n2: () => ({
+          onMessage(from, message) {
+            seen.push(from, message);
+            return value;
+          },
+        }),
+      });
+      expect(seen).toStrictEqual(["n1", { type: "ask", n: 1 }, value, 2]);
+      expect(cluster.stop).toBeUndefined();
+      expect(records(cluster, "timer")).toEqual([]);
+    },
+  );
 
   it("times out, and a late response is dropped", async () => {
     const cluster = await run({

@@ -294,7 +294,7 @@ function graphqlStatus(response: ApiResponse | undefined): number {
     if (/unauthenticated|not authenticated|unauthori[sz]ed|(?:log|sign)(?:ged|ed)?[ -]?in\b|authentication/i.test(text))
       return 401;
     if (/forbidden|not authori[sz]ed|access denied|permission/i.test(text)) return 403;
-    return response.status >= 400 ? response.status : 400;
+    return Math.max(response.status, 400);
   }
   return response.status === 200 && Object.values(Object(data)).every((value) => value === null) ? 404 : response.status;
 }

@@ -170,7 +170,7 @@ export class Explorer {
     operations: () => Operation[],
     begin: (client: Client) => { work(operation: Operation): boolean; end?(): void },
   ): Promise<void> {
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       let current: Operation | undefined;
       const stop = await this.host.run((client) => {
         const { work, end } = begin(client);

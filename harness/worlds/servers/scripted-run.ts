@@ -64,7 +64,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     cluster.faultRecord(id, "begin", kind, descriptions[kind]);
     if (kind === "kill") {
       cluster.crash(id, from, "process");
-      for (const untilUs = atUs + downUs; cluster.nowUs < untilUs; ) runUntil(untilUs);
+      for (const untilUs = atUs + downUs; cluster.nowUs < untilUs;) runUntil(untilUs);
       cluster.restart(id, from, "process");
     } else if (kind === "timeout") {
       const interrupted = schedule;
@@ -118,7 +118,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       const jobs = new Map<string, NodeId | undefined>();
       /** A job whose call gets no response shows no activity, but has not ended before that connection closes. */
       let silentUntilUs = -1;
-      for (const lastUs = cluster.nowUs + 2 * longestWaitUs; !schedule.isOver && cluster.nowUs < lastUs; ) {
+      for (const lastUs = cluster.nowUs + 2 * longestWaitUs; !schedule.isOver && cluster.nowUs < lastUs;) {
         const { fault } = schedule;
         schedule.fault = undefined;
         if (fault !== undefined) interrupt(fault.kind, fault.step);

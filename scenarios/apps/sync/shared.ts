@@ -17,8 +17,7 @@ export type ToServer =
   | { readonly type: "ping" };
 
 export type ToDevice =
-  | { readonly type: "edits"; readonly from: number; readonly edits: readonly Edit[] }
-  | { readonly type: "pong" };
+  { readonly type: "edits"; readonly from: number; readonly edits: readonly Edit[] } | { readonly type: "pong" };
 
 /** Each end gives a connection up after this long without a message. */
 export const silenceMs = 6_000;

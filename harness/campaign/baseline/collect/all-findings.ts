@@ -125,7 +125,7 @@ class Sampler {
   /** Returns the last run of each seed, or undefined after an interrupt. It has a violation only if no run can go on after that. */
   private async runToEnd(seeds: readonly number[]): Promise<Map<number, Run> | undefined> {
     const last = new Map<number, Run>();
-    for (let pending = seeds; pending.length > 0; ) {
+    for (let pending = seeds; pending.length > 0;) {
       const { runner, passing } = this;
       const runs = await Promise.all(pending.map((seed) => runner.seed(passing, seed)));
       if (!runs.every((run) => run !== undefined)) return undefined;

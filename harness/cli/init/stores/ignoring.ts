@@ -20,7 +20,7 @@ export function readIgnoring<Result>(
   entriesOf = (error: UnsupportedError): readonly string[] => error.advised,
 ): Ignoring<Result> {
   const added: string[] = [];
-  for (let refusal: string | undefined; ; ) {
+  for (let refusal: string | undefined; ;) {
     try {
       return { result: read(added), added, refusal, problem: undefined };
     } catch (error) {

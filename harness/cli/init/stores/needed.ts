@@ -36,7 +36,7 @@ export function neededBy(own: readonly string[], services: readonly DescribedSer
   // A name in a setting may be there by chance, but a service does not start without those that it waits for.
   const fits = (service: DescribedService, user: DescribedService): boolean =>
     !(service.isUnfit || (service.isApplication && mentions(service, user))) || user.needs.includes(service.name);
-  for (let size = 0; size < names.size; ) {
+  for (let size = 0; size < names.size;) {
     size = names.size;
     const kept = services.filter(({ name }) => names.has(name));
     for (const service of services) if (!names.has(service.name) && isNeeded(service, kept)) names.add(service.name);

@@ -99,7 +99,7 @@ export async function settle(subject: Subject, guess: Draft, observe: Observer):
   const { stack, store } = subject;
   const tried = new Set<string>();
   const keyOf = ({ entry, date }: Draft): string => `${connectOf(entry, stack)} ${date}`;
-  for (let draft = guess; ; ) {
+  for (let draft = guess; ;) {
     tried.add(keyOf(draft));
     const observation = await observe(subject.textOf(draft));
     if ("refusal" in observation) return { draft, lines: [`still needed: ${observation.refusal}`], outcome: "fails" };

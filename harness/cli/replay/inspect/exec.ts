@@ -34,7 +34,7 @@ function read(): Buffer {
 
 function write(fd: number, bytes: Buffer): boolean {
   try {
-    for (let at = 0; at < bytes.length; ) at += blocking(() => writeSync(fd, bytes, at));
+    for (let at = 0; at < bytes.length;) at += blocking(() => writeSync(fd, bytes, at));
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "EPIPE") return false;

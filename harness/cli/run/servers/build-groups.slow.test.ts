@@ -63,17 +63,14 @@ it("builds nothing for scenarios that are not selected, or that --bail leaves ou
   expect(summary()).toMatchObject({ notRun: [{ name: "broken" }] });
 });
 
-it.each([
-  "runs: [",
-  "rnus: 3",
-  "runs: many",
-  "faults: [{ kil: api }]",
-  "cases: { a: { app: ./lost.ts } }",
-])("reports `%s` in a later file before any run", async (keys) => {
-  writeApp("broken", server, keys);
-  expect(await run()).toMatchObject({ status: 2, out: "", err: expect.stringMatching(/broken\.yaml:\d/) });
-  expect((await type(folder, "list")).status).toBe(2);
-});
+it.each(["runs: [", "rnus: 3", "runs: many", "faults: [{ kil: api }]", "cases: { a: { app: ./lost.ts } }"])(
+  "reports `%s` in a later file before any run",
+  async (keys) => {
+    writeApp("broken", server, keys);
+    expect(await run()).toMatchObject({ status: 2, out: "", err: expect.stringMatching(/broken\.yaml:\d/) });
+    expect((await type(folder, "list")).status).toBe(2);
+  },
+);
 
 it("resumes in a later build group, unless the code of that group has changed", async () => {
   writeApp("another", server, "runs: 100000");

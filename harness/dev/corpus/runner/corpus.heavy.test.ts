@@ -79,13 +79,12 @@ describe("an entry", () => {
     expect(standingOf(aimed)).toEqual({ counts: true, proof: "aimed scenario" });
   });
 
-  it.each([
-    { app: "./engine.app.ts" },
-    { env: { STORE: "pages" } },
-    { workload: { records: {} } },
-  ])("is refused if its general driver differs from both by %j", (change) => {
-    expect(() => standingOf({ ...saved, general: { ...saved.general, ...change } })).toThrow("expected an aimed scenario");
-  });
+  it.each([{ app: "./engine.app.ts" }, { env: { STORE: "pages" } }, { workload: { records: {} } }])(
+    "is refused if its general driver differs from both by %j",
+    (change) => {
+      expect(() => standingOf({ ...saved, general: { ...saved.general, ...change } })).toThrow("expected an aimed scenario");
+    },
+  );
 
   it("has exactly one reason if it does not count, and none if it does", () => {
     expect(standingOf({ ...unproven, unreachable: "a" })).toEqual({ counts: false, status: "unreachable", reason: "a" });

@@ -56,18 +56,16 @@ describe.skipIf(missing !== undefined)("the table of disruptions", () => {
     await release(page);
   });
 
-  it.each([
-    "suite-table",
-    "suite-cases",
-    "suite-four-cases",
-    "lost-writes",
-  ])("keeps names as text, and fits a phone: %s", async (name) => {
-    const { page, complaints } = await open(name, { phone: true, dark: true });
-    expect(await page.locator(".strip").first().textContent()).toContain("<img src=x>");
-    expect(await page.locator("img").count()).toBe(0);
-    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
-    expect(complaints).toEqual([]);
-    await page.screenshot({ path: join(shots, `${name}-phone-dark.png`) });
-    await release(page);
-  });
+  it.each(["suite-table", "suite-cases", "suite-four-cases", "lost-writes"])(
+    "keeps names as text, and fits a phone: %s",
+    async (name) => {
+      const { page, complaints } = await open(name, { phone: true, dark: true });
+      expect(await page.locator(".strip").first().textContent()).toContain("<img src=x>");
+      expect(await page.locator("img").count()).toBe(0);
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
+      expect(complaints).toEqual([]);
+      await page.screenshot({ path: join(shots, `${name}-phone-dark.png`) });
+      await release(page);
+    },
+  );
 });

@@ -10,22 +10,22 @@ import { missing, open, release, useBrowser } from "./tabs.ts";
 describe.skipIf(missing !== undefined)("the history", () => {
   useBrowser();
 
-  it.each([
-    "stale",
-    late,
-  ])("opens on the operations that contradict each other, red and labelled in every view: %s", async (name) => {
-    const { page } = await open(name);
-    const disputed = (await page.locator("#explanation ol.links strong").allTextContents()).sort();
-    expect(disputed.length).toBeGreaterThan(0);
-    expect(textsOf(await redOperations(page, "#diagram"))).toEqual(disputed);
-    await showTab(page, "History");
-    expect(textsOf(await redOperations(page, "#history"))).toEqual(disputed);
-    const step = page.locator(".steps .disputed .text").last();
-    expect(await step.evaluate((element) => element.ownerDocument.defaultView.getComputedStyle(element).color)).toBe(red.rgb);
-    expect(await page.evaluate(brokenWords)).toEqual([]);
-    await page.screenshot({ path: join(shots, `first-screen-${name}.png`) });
-    await release(page);
-  });
+  it.each(["stale", late])(
+    "opens on the operations that contradict each other, red and labelled in every view: %s",
+    async (name) => {
+      const { page } = await open(name);
+      const disputed = (await page.locator("#explanation ol.links strong").allTextContents()).sort();
+      expect(disputed.length).toBeGreaterThan(0);
+      expect(textsOf(await redOperations(page, "#diagram"))).toEqual(disputed);
+      await showTab(page, "History");
+      expect(textsOf(await redOperations(page, "#history"))).toEqual(disputed);
+      const step = page.locator(".steps .disputed .text").last();
+      expect(await step.evaluate((element) => element.ownerDocument.defaultView.getComputedStyle(element).color)).toBe(red.rgb);
+      expect(await page.evaluate(brokenWords)).toEqual([]);
+      await page.screenshot({ path: join(shots, `first-screen-${name}.png`) });
+      await release(page);
+    },
+  );
 
   it("shows contradicting operations on the first screen, however far apart they are", async () => {
     const { page } = await open("farApart");

@@ -106,15 +106,14 @@ describe("the full run", () => {
     expect(run(["--full", "core"]).log).toContain("vitest");
   });
 
-  it.each<Record<string, string>>([
-    { EDITS: "vitest" },
-    { FAILS: "programs" },
-    { FAILS: "run types" },
-  ])("keeps no pass with %j", (env) => {
-    run(["--full", "core"], env);
-    write("source", "");
-    expect(run(["--full", "core"]).log).toContain("vitest");
-  });
+  it.each<Record<string, string>>([{ EDITS: "vitest" }, { FAILS: "programs" }, { FAILS: "run types" }])(
+    "keeps no pass with %j",
+    (env) => {
+      run(["--full", "core"], env);
+      write("source", "");
+      expect(run(["--full", "core"]).log).toContain("vitest");
+    },
+  );
 
   it("refuses an unknown part", () => {
     expect(run(["--full", "cor"])).toMatchObject({ result: "2: ", log: "" });

@@ -111,12 +111,13 @@ describe("every included protocol, two apps and a page", () => {
     expect(Object.values(expected).map(([system]) => system)).toEqual(expect.arrayContaining(protocols.map(({ name }) => name)));
   });
 
-  it.each(
-    nodeVersions.filter((version) => !isRunningNode(version)),
-  )("have the same digests on Node.js %s, in India and in Turkish", (version) => {
-    const computer: Computer = { node: [installNode(version, folder)], env: { TZ: "Asia/Kolkata", LC_ALL: "tr_TR.UTF-8" } };
-    expect(digestsOn(computer, newProject(), paths)).toEqual(expected);
-  });
+  it.each(nodeVersions.filter((version) => !isRunningNode(version)))(
+    "have the same digests on Node.js %s, in India and in Turkish",
+    (version) => {
+      const computer: Computer = { node: [installNode(version, folder)], env: { TZ: "Asia/Kolkata", LC_ALL: "tr_TR.UTF-8" } };
+      expect(digestsOn(computer, newProject(), paths)).toEqual(expected);
+    },
+  );
 });
 
 describe.each([

@@ -28,14 +28,16 @@ async function expectCommand(command: string, expectedStatus: number, ...texts: 
 
 function testFiles(server: string, bugs: Readonly<Record<string, readonly string[]>>): void {
   it.each(Object.entries(bugs))("the counterexample %s still shows its bug", (name, texts) =>
-    expectCommand(`replay counterexamples/${server}.${name}.yaml --futures 1`, 1, ...texts));
+    expectCommand(`replay counterexamples/${server}.${name}.yaml --futures 1`, 1, ...texts),
+  );
 
   it.each(Object.keys(bugs))("the baseline of %s opens, and asks for an update", (name) =>
     expectCommand(
       `run ${server}.yaml --case ${name} --baseline baseline.json --workers 1 --futures 1`,
       3,
       "rule earlier-version",
-    ));
+    ),
+  );
 }
 
 describe.skipIf(unsupportedPlatform() !== undefined || lacks("gcc"))("the files of a C server:", () => {
@@ -58,7 +60,8 @@ describe("the files of a Node.js server:", () => {
 
 describe("the files of 0.9.0 for the same Node.js server:", () => {
   it.each(["errors", "hangs"])("the counterexample %s still shows its bug", (name) =>
-    expectCommand(`replay counterexamples-0.9.0/node.${name}.yaml --futures 1`, 1, "liveness is violated"));
+    expectCommand(`replay counterexamples-0.9.0/node.${name}.yaml --futures 1`, 1, "liveness is violated"),
+  );
 
   it("the baseline asks for an update", () =>
     expectCommand(

@@ -43,17 +43,20 @@ describe("recovery", () => {
     [1, 21, true, ["late-start"]],
     [1, 21, false, []],
     [3, 21, true, ["unconfirmed-recovery"]],
-  ])("with %i servers, of which one listens after %i s, and a hard deadline (%s) observes %j", (count, seconds, isHard, codes) => {
-    const [servers, cluster] = [three().slice(0, count), new FakeCluster()];
-    const setup = { healthy: healthOf(three().slice(0, count)), invariants: [starts], scenario: { settleUs: 20 * second } };
-    servers[0]!.listen();
-    cluster.at(seconds, () => servers[0]!.listen(7000));
-    const { observations = [] } = withObservations(() => {
-      new Recovery(setup, cluster, () => servers).awaitListeners(isHard);
-      return {} as Recording;
-    });
-    expect(observations.map(({ code }) => code)).toEqual(codes);
-  });
+  ])(
+    "with %i servers, of which one listens after %i s, and a hard deadline (%s) observes %j",
+    (count, seconds, isHard, codes) => {
+      const [servers, cluster] = [three().slice(0, count), new FakeCluster()];
+      const setup = { healthy: healthOf(three().slice(0, count)), invariants: [starts], scenario: { settleUs: 20 * second } };
+      servers[0]!.listen();
+      cluster.at(seconds, () => servers[0]!.listen(7000));
+      const { observations = [] } = withObservations(() => {
+        new Recovery(setup, cluster, () => servers).awaitListeners(isHard);
+        return {} as Recording;
+      });
+      expect(observations.map(({ code }) => code)).toEqual(codes);
+    },
+  );
 
   it("violates `starts` if a server does not listen for clients again", () => {
     const servers = three();

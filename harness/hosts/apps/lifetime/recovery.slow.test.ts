@@ -148,9 +148,12 @@ describe("servers that are alone in their roles", () => {
     ["streams loses-child", "subscribes quits", "on-failure", /^second does not serve again.* its process has ended/],
     ["streams", "subscribes quits", "always", /^valid$/],
     ["plain", "works-long", "on-failure", /^valid$/],
-  ])("may exit with 0 only if they do so without faults or are restarted: %s, %s, %s", async (first, second, restart, expected) => {
-    expect((await simulateServices(first, second, restart)).outcome).toMatch(expected);
-  });
+  ])(
+    "may exit with 0 only if they do so without faults or are restarted: %s, %s, %s",
+    async (first, second, restart, expected) => {
+      expect((await simulateServices(first, second, restart)).outcome).toMatch(expected);
+    },
+  );
 });
 
 describe("a busy server that was restarted", () => {

@@ -63,7 +63,7 @@ function buildOptions(entry: string, { from, mode, isWorker, html }: ScriptOptio
     bundle: true,
     format: "esm",
     platform: "browser",
-    target: "node20",
+    target: "node26",
     conditions: ["module", mode],
     // A TypeScript file is preferred to what an earlier build has left beside it.
     resolveExtensions: [...(isTypeScript(main) ? [...typeScript, ...javaScript] : [...javaScript, ...typeScript]), ".json"],

@@ -50,7 +50,7 @@ export async function withGlobs(text: string, importer: Importer): Promise<strin
 /** Leaves a syntax error to the build. @throws BundleError */
 async function callsIn(text: string, { file, loader }: Importer): Promise<Call[]> {
   const { transform } = await import("esbuild");
-  const options = { loader, target: "node20", define: { "import.meta.glob": globFunction }, logLevel: "silent" } as const;
+  const options = { loader, target: "node26", define: { "import.meta.glob": globFunction }, logLevel: "silent" } as const;
   const { code } = await transform(text, options).catch(() => ({ code: "" }));
   const calls: Call[] = [];
   simple(parse(code, { ecmaVersion: "latest", sourceType: "module" }), {

@@ -18,7 +18,7 @@ function keyOf(node: AnyNode): string | undefined {
 
 async function definedIn(file: string): Promise<string[]> {
   const { transform } = await import("esbuild");
-  const code = await transform(readFileSync(file, "utf8"), { loader: "ts", target: "node20" }).catch(() => undefined);
+  const code = await transform(readFileSync(file, "utf8"), { loader: "ts", target: "node26" }).catch(() => undefined);
   const names: string[] = [];
   simple(parse(code?.code ?? "", { ecmaVersion: "latest", sourceType: "module" }), {
     Property(node) {

@@ -146,22 +146,21 @@ describe("a page's fetch", () => {
     expect(lines("server")).toEqual(["stores moved", "stores new"]);
   });
 
-  it.each([
-    "request",
-    "request.clone().clone()",
-    "new Request(request)",
-  ])("of %s is aborted after a garbage collection", async (input) => {
-    setFlagsFromString("--expose-gc");
-    vi.stubGlobal("collectGarbage", runInNewContext("gc"));
-    onTestFinished(() => void vi.unstubAllGlobals());
-    const code = `const controller = new AbortController();
+  it.each(["request", "request.clone().clone()", "new Request(request)"])(
+    "of %s is aborted after a garbage collection",
+    async (input) => {
+      setFlagsFromString("--expose-gc");
+      vi.stubGlobal("collectGarbage", runInNewContext("gc"));
+      onTestFinished(() => void vi.unstubAllGlobals());
+      const code = `const controller = new AbortController();
       const send = (request) => fetch(${input});
       const reading = (await send(new Request("/stream", { signal: controller.signal }))).text();
       for (let i = 0; i < 2; i++) { await sleep(10); collectGarbage(); }
       controller.abort();
       log(await reading.catch((error) => error.name));`;
-    expect((await run(code, 1)).lines("tab")).toEqual(["AbortError"]);
-  });
+      expect((await run(code, 1)).lines("tab")).toEqual(["AbortError"]);
+    },
+  );
 
   it("resends a request only if its connection was reused, and states that", async () => {
     const code = `const post = () => text("/crash", { method: "POST" }); log(await post()); await text("/"); log(await post());`;

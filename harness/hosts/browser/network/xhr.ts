@@ -181,7 +181,8 @@ class PageXhr extends XMLHttpRequestEventTarget {
 
   #parse(bytes: Buffer): unknown {
     if (this.#responseType === "arraybuffer") return new Uint8Array(bytes).buffer;
-    if (this.#responseType === "blob") return new Blob([bytes], { type: this.#contentType.split(";")[0] || "text/xml" });
+    if (this.#responseType === "blob")
+      return new Blob([new Uint8Array(bytes)], { type: this.#contentType.split(";")[0] || "text/xml" });
     if (this.#responseType === "document") return this.responseXML;
     try {
       return JSON.parse(decodeText(bytes, ""));

@@ -34,8 +34,11 @@ function guarded<T extends Blob>(blob: T, check: () => void): T {
 export function snapshotOf(tree: FileTree, path: Path): File {
   const data = tree.fileAt(path);
   const [name, { version }] = [path.at(-1)!, data];
-  return guarded(new File([data.bytes], name, { lastModified: data.modifiedMs, type: contentTypeOf(name) ?? "" }), () => {
-    if (tree.fileAt(path) !== data || data.version !== version)
-      throw new DOMException("The requested file could not be read, because it has changed.", "NotReadableError");
-  });
+  return guarded(
+    new File([data.bytes as Buffer<ArrayBuffer>], name, { lastModified: data.modifiedMs, type: contentTypeOf(name) ?? "" }),
+    () => {
+      if (tree.fileAt(path) !== data || data.version !== version)
+        throw new DOMException("The requested file could not be read, because it has changed.", "NotReadableError");
+    },
+  );
 }

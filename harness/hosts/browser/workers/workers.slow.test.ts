@@ -82,19 +82,18 @@ const counting = {
   role: { tabs: 2, url: "http://server:3000/" },
 };
 
-test.each([
-  "close",
-  "kill",
-  "terminate",
-])("a shared worker and its socket outlive the tab that has started it: %s", async (word) => {
-  for (const [gone, other] of [
-    ["tab1", "tab2"],
-    ["tab2", "tab1"],
-  ] as const) {
-    const { lines } = await runPage({ ...counting, faults: [{ [word]: gone, at: "500ms", for: "2s" }] });
-    expect([lines(other)[0], lines("server")]).toEqual(["sockets 1 1", []]);
-  }
-});
+test.each(["close", "kill", "terminate"])(
+  "a shared worker and its socket outlive the tab that has started it: %s",
+  async (word) => {
+    for (const [gone, other] of [
+      ["tab1", "tab2"],
+      ["tab2", "tab1"],
+    ] as const) {
+      const { lines } = await runPage({ ...counting, faults: [{ [word]: gone, at: "500ms", for: "2s" }] });
+      expect([lines(other)[0], lines("server")]).toEqual(["sockets 1 1", []]);
+    }
+  },
+);
 
 test("a shared worker ends with its last tab, and closes its socket", async () => {
   const faults = [

@@ -6,21 +6,16 @@ import { ConnectError, findPasswords, parseConnectionString } from "../connectio
 const variables = { PASSWORD: "p@ss/#?", BASE: "https://web:8443", ID: "7", BOT_TOKEN: "zq-1234" };
 const parse = (text: string) => parseConnectionString(text, variables);
 
-it.each([
-  "/",
-  "/a/",
-  "//a/../b",
-  "/a%2Fb%zz",
-  "/@ann/a,b",
-  "/?to=a@b,http://c&tls=1&&x",
-  "/a?",
-])("sends %s as it is written", (requestTarget) =>
-  expect(parse(`http://Web:80${requestTarget}`)).toMatchObject({
-    requestTarget,
-    options: { host: "Web:80" },
-    user: undefined,
-    tls: undefined,
-  }));
+it.each(["/", "/a/", "//a/../b", "/a%2Fb%zz", "/@ann/a,b", "/?to=a@b,http://c&tls=1&&x", "/a?"])(
+  "sends %s as it is written",
+  (requestTarget) =>
+    expect(parse(`http://Web:80${requestTarget}`)).toMatchObject({
+      requestTarget,
+      options: { host: "Web:80" },
+      user: undefined,
+      tls: undefined,
+    }),
+);
 
 it.each([
   ["http://web", { requestTarget: "/", hosts: [{ name: "web", port: undefined }] }],

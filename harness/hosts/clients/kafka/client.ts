@@ -77,7 +77,7 @@ class Partition {
     const marker = `seedquake-marker/${crypto.randomUUID()}`;
     await this.produce(marker, "null", -1);
     const records = [];
-    for (let next = 0; ; ) {
+    for (let next = 0; ;) {
       for (const record of await this.fetch(next)) {
         // A response begins with the whole batch that has the offset.
         if (Number(record.offset) < next) continue;

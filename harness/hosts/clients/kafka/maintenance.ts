@@ -125,7 +125,7 @@ async function recycleLog(cluster: Cluster, target: Target): Promise<number[]> {
   const leader = await cluster.broker(metadata, firstPartition(metadata)!.leader);
   const messages = [{ key: "bulk", value: Buffer.alloc(bulk.bytes) }];
   let offset = 0;
-  for (let [left, retries] = [bulk.records as number, polls.count as number]; left > 0; ) {
+  for (let [left, retries] = [bulk.records as number, polls.count as number]; left > 0;) {
     try {
       const produce = leader.produce({
         topicData: [{ topic, partitions: [{ partition: 0, messages }] }],

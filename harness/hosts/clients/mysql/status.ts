@@ -148,7 +148,7 @@ class MysqlRoles {
   private async followSources(host: string, own: Replication, asked: StatusContext): Promise<Upstream> {
     const visited = new Set<string>();
     let [writers, hasData] = [Number(own.isWritable), false];
-    for (let next: Channel | undefined = own.channels[0]; next !== undefined; ) {
+    for (let next: Channel | undefined = own.channels[0]; next !== undefined;) {
       const node = asked.nodeOf(next.source);
       if (node === host) return { writersInRing: writers, hasData };
       if (node === undefined || visited.has(node)) break;

@@ -43,7 +43,7 @@ export class Writers {
   /** Writes on two servers of a ring have no order, so all clients choose the writable one with the lowest ID. */
   private async leadsRing(ownId: number, first: Channel, signal: AbortSignal): Promise<boolean> {
     const visited = new Set<number>();
-    for (let next: Channel | undefined = first; next !== undefined; ) {
+    for (let next: Channel | undefined = first; next !== undefined;) {
       const query = await this.open({ host: next.source, port: next.port }, signal);
       const id = await idOf(query);
       if (id === ownId) return true;

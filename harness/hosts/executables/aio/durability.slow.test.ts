@@ -25,15 +25,12 @@ function afterPowerCuts(how: string): string[] {
   return [...new Set([1, 2, 3, 4, 5, 6].map((seed) => linesOf(how, { seed, during }).at(-2)!))];
 }
 
-it.each([
-  "O_DSYNC",
-  "RWF_DSYNC",
-  "direct, RWF_DSYNC",
-  "direct, then a sync",
-  "beside a sync",
-])("a write with %s is durable", (how) => {
-  expect(afterPowerCuts(how)).toEqual(["kept"]);
-});
+it.each(["O_DSYNC", "RWF_DSYNC", "direct, RWF_DSYNC", "direct, then a sync", "beside a sync"])(
+  "a write with %s is durable",
+  (how) => {
+    expect(afterPowerCuts(how)).toEqual(["kept"]);
+  },
+);
 
 it.each(["no flag", "direct", "direct, beside a sync"])("a write with %s may be lost", (how) => {
   expect(afterPowerCuts(how)).toContain("lost");

@@ -82,7 +82,7 @@ class Reader {
       throw new BinutilsError(failure);
     }
     const parts: Buffer[] = [];
-    for (let tail = ""; !endOfResponse.test(tail); ) {
+    for (let tail = ""; !endOfResponse.test(tail);) {
       const length = readPipe(this.responses, this.buffer);
       if (length === 0) throw new BinutilsError(failure);
       parts.push(Buffer.from(this.buffer.subarray(0, length)));

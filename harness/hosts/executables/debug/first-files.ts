@@ -113,7 +113,7 @@ function readFirstFiles(elf: Elf): FirstFile[] {
   const found: FirstFile[] = [];
   try {
     const [tables, strings] = [sectionBytes(elf, ".debug_line"), sectionBytes(elf, ".debug_line_str")];
-    for (let at = 0; at < tables.length; ) {
+    for (let at = 0; at < tables.length;) {
       const end = at + 4 + tables.readUInt32LE(at);
       const cursor = new Cursor(tables.subarray(at + 4, end), 0);
       at = end;

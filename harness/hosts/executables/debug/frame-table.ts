@@ -227,7 +227,7 @@ export class FrameTable {
     while (cursor.at < common.instructions.to) row.execute(cursor, common.dataFactor);
     row.initial = new Map(row.saved);
     cursor.at = from;
-    for (let reached = start; cursor.at < to && reached <= address; )
+    for (let reached = start; cursor.at < to && reached <= address;)
       reached += common.codeFactor * row.execute(cursor, common.dataFactor);
     return { cfa: row.cfa, saved: row.saved, isSignal: common.isSignal };
   }

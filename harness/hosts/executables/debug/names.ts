@@ -33,7 +33,7 @@ export function plainName(demangled: string): string {
     .replaceAll("->", "");
   // Rust writes the type of a method as <Type> or <Type as Trait>.
   const selfType = /^<([\w:]+)/.exec(name)?.[1] ?? "";
-  for (let before = ""; before !== name; ) {
+  for (let before = ""; before !== name;) {
     before = name;
     name = name.replace(/<[^<>]*>|\([^()]*\)(?: const)?/g, "");
   }

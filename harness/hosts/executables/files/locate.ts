@@ -55,7 +55,7 @@ export function findExecutable(name: string, from: string): string | undefined {
 /** A path, and each one that its symbolic links lead through. */
 function linkChainOf(path: string): string[] {
   const chain = [path];
-  for (let at = path; chain.length < maxLinks && lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink() === true; ) {
+  for (let at = path; chain.length < maxLinks && lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink() === true;) {
     at = resolve(realpathSync(dirname(at)), readlinkSync(at));
     chain.push(at);
   }

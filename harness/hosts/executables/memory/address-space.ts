@@ -120,7 +120,7 @@ export class AddressSpace implements Memory {
     if (bytes.length === 0) return 0;
     const end = address + bytes.length;
     let isShared = false;
-    for (let at = address; at < end; ) {
+    for (let at = address; at < end;) {
       const region = this.regions.at(at);
       if (region === undefined || (region.protection & PROT_WRITE) === 0) return fail("EFAULT");
       const last = Math.min(end, region.end);
@@ -150,7 +150,7 @@ export class AddressSpace implements Memory {
   /** The lowest address of a free range between `from` and `end`. */
   firstFree(length: number, from: number, end: number): number | undefined {
     const alignment = length >= hugePageBytes ? hugePageBytes : PAGE_SIZE;
-    for (let start = from; ; ) {
+    for (let start = from; ;) {
       start = Math.ceil(start / alignment) * alignment;
       if (start + length > end) return undefined;
       const obstacle = this.regions.within(start, start + length).at(-1);

@@ -50,14 +50,14 @@ export class RealFile {
   }
 
   write(at: number, bytes: Buffer): void {
-    for (let done = 0; done < bytes.length; ) done += writeSync(this.fd, bytes, done, bytes.length - done, at + done);
+    for (let done = 0; done < bytes.length;) done += writeSync(this.fd, bytes, done, bytes.length - done, at + done);
   }
 
   /** Gives an empty file the same contents. Holes stay holes, as most of a server's shared memory has never been used. @throws StubError */
   copyTo(other: RealFile): void {
     other.resize(fstatSync(this.fd).size);
     this.openIn(this.zygote, (fd) => {
-      for (let end = 0; ; ) {
+      for (let end = 0; ;) {
         let at = this.zygote.call("lseek", [fd, end, SEEK_DATA]);
         if (at === -ENXIO) return;
         if (at < 0) throw new StubError(`the real lseek has failed with the error ${-at}`);

@@ -80,7 +80,7 @@ export class RealProcess {
     if (this.isClosed) throw new Error("a command was sent to a stub that is closed");
     roundTrips++;
     if (expected === responses.report) this.onResume?.(this);
-    for (let at = 0; at < length; ) at += transfer(write, this.ends.commands, bytes, at, length - at);
+    for (let at = 0; at < length;) at += transfer(write, this.ends.commands, bytes, at, length - at);
     if (expected === responses.report) return this.receiveReport(into);
     if (expected >= 0) return this.receiveMemory(expected, into);
     return receive(this.ends.reports, into, 0, expected === responses.word ? 8 : registerBytes + fpBytes);
@@ -155,7 +155,7 @@ export class RealProcess {
   }
 
   private receiveMemory(length: number, into: Buffer): number {
-    for (let done = 0; ; ) {
+    for (let done = 0; ;) {
       const have = receive(this.ends.reports, inbox, 0, 8, 8 + Math.min(length - done, pieceBytes));
       const count = wordIn(inbox, 0);
       receive(this.ends.reports, inbox, have, 8 + count);

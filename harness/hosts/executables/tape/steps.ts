@@ -74,7 +74,7 @@ export class Steps {
 
   *between(from: number, to: number): Iterable<Step> {
     const plain = this.plain ?? this.decompress();
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const length = plain.readUInt32LE(at + header.commandBytes);
       const middle = at + header.bytes + length;
       const end = middle + plain.readUInt32LE(at + header.responseBytes);

@@ -130,7 +130,7 @@ export class Channel {
   private flush(): void {
     const length = this.outboxLength;
     this.outboxLength = 0;
-    for (let at = 0; at < length; ) at += transfer(writeSync, this.descriptors.commands, this.outbox, at, length - at);
+    for (let at = 0; at < length;) at += transfer(writeSync, this.descriptors.commands, this.outbox, at, length - at);
   }
 
   /** Waits until this many bytes are unread, and returns the buffer that has them. */

@@ -18,17 +18,15 @@ it("lists external volumes and IPv6 as without effect, if they are turned on", (
   expect([listed(true), listed(false)]).toEqual([["networks.enable_ipv6", "volumes.external"], []]);
 });
 
-it.each([
-  { network_mode: "host" },
-  { network_mode: "service:b" },
-  { pid: "service:b" },
-  { volumes_from: ["b"] },
-])("does not suggest ignoring %j, but obeys if it is ignored", (keys) => {
-  const [key] = Object.keys(keys) as [string];
-  expect(() => parse({ ...keys })).toThrow(`For \`${key}\`: `);
-  expect(() => parse({ ...keys })).not.toThrow("ignore");
-  expect(parse({ ...keys }, [key]).services["a"]).not.toHaveProperty(key);
-});
+it.each([{ network_mode: "host" }, { network_mode: "service:b" }, { pid: "service:b" }, { volumes_from: ["b"] }])(
+  "does not suggest ignoring %j, but obeys if it is ignored",
+  (keys) => {
+    const [key] = Object.keys(keys) as [string];
+    expect(() => parse({ ...keys })).toThrow(`For \`${key}\`: `);
+    expect(() => parse({ ...keys })).not.toThrow("ignore");
+    expect(parse({ ...keys }, [key]).services["a"]).not.toHaveProperty(key);
+  },
+);
 
 it("suggests ignoring only the other keys", () => {
   expect(() => parse({ network_mode: "host", uts: "host" })).toThrow('add ignore: ["uts"] to');

@@ -121,7 +121,8 @@ describe.skipIf(bin === undefined)("a live run without isolation", () => {
       const { status, said } = await tryApp({ env: `ADDRESS: "${address}"`, ...fields });
       expect(said).toContain(sentence);
       expect([status, titles()]).toEqual([3, expected]);
-    }));
+    }),
+  );
 
   it("tests an app that connects for each statement and can create nothing", async () => {
     const db = `setup: { command: ["${psql}", "-Xc", "SELECT 1"] }`;

@@ -91,7 +91,7 @@ export class Contents {
 
   /** The first offset from `at` on whose block is neither written nor reserved. */
   nextUnallocated(at: number): number {
-    for (let from = at; ; ) {
+    for (let from = at; ;) {
       const next = this.reserved.nextGap(this.written.nextGap(from));
       if (next === from) return from;
       from = next;

@@ -210,7 +210,7 @@ export class Files extends Namespace {
 
   /** Writes all bytes. @throws DiskError on a full disk, where a part of them may have been written */
   write(file: Entry, at: number, bytes: Buffer): void {
-    for (let done = 0; done < bytes.length; ) done += this.writeSome(file, at + done, bytes.subarray(done));
+    for (let done = 0; done < bytes.length;) done += this.writeSome(file, at + done, bytes.subarray(done));
   }
 
   /** The system call: returns how many bytes it wrote, which on a full disk may be fewer. @throws DiskError if it can write none */

@@ -134,7 +134,8 @@ it.each(["refused", "destroyed"])("writes that wait for a connection fail when i
     if (how === "destroyed") socket.destroy();
     await ended;
     return events;
-  }));
+  }),
+);
 
 it.runIf(process.platform === "linux")("gzip writes the bytes that it writes on Linux, also in pieces and after a reset", () =>
   expectAsInNode(async ({ require }) => {

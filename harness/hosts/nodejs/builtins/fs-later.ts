@@ -51,7 +51,7 @@ function* stepsOf(calls: FileCalls, name: keyof FileCalls, args: readonly unknow
   try {
     if (fd !== file) yield;
     if (bytes === undefined) return calls.readFile(fd, options);
-    for (let at = calls.write(fd, bytes.subarray(0, maxBytes)); at < bytes.length; ) {
+    for (let at = calls.write(fd, bytes.subarray(0, maxBytes)); at < bytes.length;) {
       yield;
       at += calls.write(fd, bytes.subarray(at, at + maxBytes));
     }

@@ -123,7 +123,7 @@ export function makeFs(proc: AppProcess): { module(): Module; readonly promises:
       unwatchFile() {},
       opendirSync,
       opendir: callbackify(opendir),
-      openAsBlob: async (path: PathLike, options?: object) => new Blob([calls.readFile(path)], options),
+      openAsBlob: async (path: PathLike, options?: object) => new Blob([Buffer.from(calls.readFile(path))], options),
     });
     refuseRest(fs, module);
     return like(fs, { ...module, constants: fileConstants });

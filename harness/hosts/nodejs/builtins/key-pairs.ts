@@ -1,6 +1,6 @@
 /** Key pairs from the machine's seeded randomness. On these curves, any bytes of the right length are a private key (RFC 7748, RFC 8032). */
 
-import crypto, { type KeyExportOptions, type KeyObject } from "node:crypto";
+import crypto, { type KeyObject, type PrivateKeyExportOptions, type PublicKeyExportOptions } from "node:crypto";
 import type { AppProcess } from "../app-process.ts";
 import { refuseRandomness } from "./refused.ts";
 
@@ -30,7 +30,10 @@ export function seededKeyPair(proc: AppProcess, type: string): KeyPair<KeyObject
   return { publicKey: crypto.createPublicKey(privateKey), privateKey };
 }
 
-type Encodings = Partial<Record<"publicKeyEncoding" | "privateKeyEncoding", KeyExportOptions<"der">>>;
+interface Encodings {
+  readonly publicKeyEncoding?: PublicKeyExportOptions;
+  readonly privateKeyEncoding?: PrivateKeyExportOptions;
+}
 
 /** As `crypto.generateKeyPairSync`. `call`: the function that the program has called. */
 export function generateKeyPair(proc: AppProcess, call: string, type: unknown, options?: Encodings): KeyPair {

@@ -158,7 +158,7 @@ export class Socket extends Duplex {
   private readonly [kKeepsAlive] = (): boolean =>
     this[kConnection]?.isAwaited === true && (this[kIsReferenced] || this[kFull] !== undefined);
 
-  private declare readonly [owner]: AppProcess;
+  declare private readonly [owner]: AppProcess;
 
   constructor(options: Options = {}, proc = currentProcess()!) {
     const mark = options.highWaterMark;

@@ -7,13 +7,13 @@ const pem = publicKey.export({ type: "spki", format: "pem" });
 const filled = (byte: number) => (size: number) => Buffer.alloc(size, byte);
 
 describe("RSA encryption with seeded randomness", () => {
-  it.each([
-    {},
-    { oaepHash: "sha256", oaepLabel: Buffer.from("label") },
-  ])("is decrypted by Node with the options %o", (options) => {
-    const encrypted = encryptWith(filled(7), { key: pem, ...options }, Buffer.from("secret"));
-    expect(String(privateDecrypt({ key: privateKey, ...options }, encrypted))).toBe("secret");
-  });
+  it.each([{}, { oaepHash: "sha256", oaepLabel: Buffer.from("label") }])(
+    "is decrypted by Node with the options %o",
+    (options) => {
+      const encrypted = encryptWith(filled(7), { key: pem, ...options }, Buffer.from("secret"));
+      expect(String(privateDecrypt({ key: privateKey, ...options }, encrypted))).toBe("secret");
+    },
+  );
 
   it("has no zero in the filler of PKCS #1 v1.5", () => {
     const encrypted = encryptWith(filled(0), { key: publicKey, padding: constants.RSA_PKCS1_PADDING }, "hi");

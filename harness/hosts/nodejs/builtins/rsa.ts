@@ -49,5 +49,5 @@ export function encryptWith(random: RandomBytes, key: Key, data: Bytes): Buffer 
     padding === constants.RSA_PKCS1_PADDING
       ? padPkcs1(message, real.length, random)
       : padOaep(message, real.length, oaepHash, toBuffer(oaepLabel, options.encoding), random);
-  return publicEncrypt({ ...rest, padding: constants.RSA_NO_PADDING }, padded);
+  return publicEncrypt({ ...rest, padding: constants.RSA_NO_PADDING } as Key, padded);
 }

@@ -56,7 +56,7 @@ export function makeSubtle(proc: AppProcess): object {
   };
   return withAbsentRest("crypto.subtle", {
     ...Object.fromEntries(methods.map((method) => [method, (...args: unknown[]) => call(method, ...args)])),
-    async digest(algorithm: Algorithm, data: webcrypto.BufferSource) {
+    async digest(algorithm: Algorithm, data: NodeJS.BufferSource) {
       const bytes = ArrayBuffer.isView(data) ? (data as Uint8Array) : new Uint8Array(data);
       return later({ value: new Uint8Array(createHash(nameOf(algorithm)).update(bytes).digest()).buffer });
     },

@@ -20,7 +20,6 @@ function pathToFileURL(path: string, options?: Options): URL {
 
 /** node:url. */
 export function makeUrl(): object {
-  const toBuffer = Reflect.get(url, "fileURLToPathBuffer") as typeof fileURLToPath | undefined;
-  const later = toBuffer && { fileURLToPathBuffer: (file: URL, options?: Options) => toBuffer(file, asLinux(options)) };
-  return like(url, { fileURLToPath, pathToFileURL, ...later });
+  const fileURLToPathBuffer = (file: URL, options?: Options): Buffer => url.fileURLToPathBuffer(file, asLinux(options));
+  return like(url, { fileURLToPath, pathToFileURL, fileURLToPathBuffer });
 }

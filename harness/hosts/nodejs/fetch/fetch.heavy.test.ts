@@ -207,7 +207,8 @@ const readings: Readonly<Record<string, (response: Response) => Promise<unknown>
 };
 
 test.each(Object.keys(readings))("a whole answer is a Response: %s", (name) =>
-  expectAsInFull([[ok]], async (fetch) => readings[name]!(await fetch(url))));
+  expectAsInFull([[ok]], async (fetch) => readings[name]!(await fetch(url))),
+);
 
 test.each([1, 3, 5, 7, 12, 30])("an abort after %i ms has the same effect", async (ms) => {
   const use: Use = async (fetch, { setTimeout }) => {

@@ -309,7 +309,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
 
   /** Runs an ES module without waiting, for as long as its imports do not. */
   function advance(steps: Steps, module: Module, loadKind: LoadKind, given?: Linked): Promise<void> | undefined {
-    for (let step = steps.next(given); step.done !== true; ) {
+    for (let step = steps.next(given); step.done !== true;) {
       const linked = link(step.value[0], module, loadKind, step.value[1]);
       if (linked instanceof Promise) return linked.then((later) => advance(steps, module, loadKind, later));
       step = steps.next(linked);

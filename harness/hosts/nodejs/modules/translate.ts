@@ -101,7 +101,7 @@ function transform(file: string, text: string, isNative: boolean, compilerOption
       sourcefile,
       loader: file.endsWith("x") ? `${syntax}x` : syntax,
       format: "cjs",
-      target: "node20",
+      target: "node26",
       tsconfigRaw: { compilerOptions },
       supported: { "dynamic-import": false },
       define: { "import.meta": "__importMeta" },

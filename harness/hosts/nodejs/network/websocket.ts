@@ -164,7 +164,7 @@ class Channel {
 
   private onMessage(bytes: Buffer, isBinary: boolean): void {
     if (this.state !== states.OPEN) return;
-    const binary = (): unknown => (this.binaryType === "blob" ? new Blob([bytes]) : new Uint8Array(bytes).buffer);
+    const binary = (): unknown => (this.binaryType === "blob" ? new Blob([new Uint8Array(bytes)]) : new Uint8Array(bytes).buffer);
     this.scope.fire(this.target, "message", { data: isBinary ? binary() : bytes.toString(), origin: this.url.origin });
   }
 

@@ -270,36 +270,36 @@ it("sends no plain text to an executable that starts during the connection", asy
   expect([(await seen).outcome, received]).toEqual(["ECONNREFUSED", ""]);
 });
 
-it.for([
-  "TLSv1.2",
-  "TLSv1.3",
-] as const)("%s sends the same bytes for the same seed, with either kind of key", async (maxVersion) => {
-  const port = await serve({ ...mutual, maxVersion });
-  for (const { cert, key } of [user(), user({ key: rsa })]) {
-    const identity = {
-      key: createPrivateKey(key).export({ type: "pkcs8", format: "der" }),
-      certificates: [new X509Certificate(cert).raw],
-    };
-    const begin = (seed: number) => {
-      let word = seed;
-      const client = new TlsClient(new TlsEngine(() => (word = (Math.imul(word, 1_664_525) + 1_013_904_223) >>> 0)));
-      return { client, sent: [client.start({ identity }).outgoing] };
-    };
-    const [first, again] = [begin(1), begin(1)];
-    const socket = net.connect(port, "127.0.0.1");
-    socket.write(first.sent[0]!);
-    let text = "";
-    for await (const bytes of socket as AsyncIterable<Buffer>) {
-      const { outgoing, data } = first.client.receive(bytes);
-      socket.write(outgoing);
-      first.sent.push(outgoing);
-      for (const byte of bytes) again.sent.push(again.client.receive(Buffer.of(byte)).outgoing);
-      text += data;
-      if (text !== "") break;
+it.for(["TLSv1.2", "TLSv1.3"] as const)(
+  "%s sends the same bytes for the same seed, with either kind of key",
+  async (maxVersion) => {
+    const port = await serve({ ...mutual, maxVersion });
+    for (const { cert, key } of [user(), user({ key: rsa })]) {
+      const identity = {
+        key: createPrivateKey(key).export({ type: "pkcs8", format: "der" }),
+        certificates: [new X509Certificate(cert).raw],
+      };
+      const begin = (seed: number) => {
+        let word = seed;
+        const client = new TlsClient(new TlsEngine(() => (word = (Math.imul(word, 1_664_525) + 1_013_904_223) >>> 0)));
+        return { client, sent: [client.start({ identity }).outgoing] };
+      };
+      const [first, again] = [begin(1), begin(1)];
+      const socket = net.connect(port, "127.0.0.1");
+      socket.write(first.sent[0]!);
+      let text = "";
+      for await (const bytes of socket as AsyncIterable<Buffer>) {
+        const { outgoing, data } = first.client.receive(bytes);
+        socket.write(outgoing);
+        first.sent.push(outgoing);
+        for (const byte of bytes) again.sent.push(again.client.receive(Buffer.of(byte)).outgoing);
+        text += data;
+        if (text !== "") break;
+      }
+      expect(text).toBe("false user ");
+      for (const { client, sent } of [first, again]) sent.push(client.send(Buffer.from("hello")), client.finish());
+      expect(Buffer.concat(again.sent)).toEqual(Buffer.concat(first.sent));
+      expect(begin(2).sent[0]).not.toEqual(first.sent[0]);
     }
-    expect(text).toBe("false user ");
-    for (const { client, sent } of [first, again]) sent.push(client.send(Buffer.from("hello")), client.finish());
-    expect(Buffer.concat(again.sent)).toEqual(Buffer.concat(first.sent));
-    expect(begin(2).sent[0]).not.toEqual(first.sent[0]);
-  }
-});
+  },
+);

@@ -87,7 +87,7 @@ export class TlsSocket extends Socket {
   secureConnecting = true;
   /** Drivers that use `new TLSSocket` read the result of the verification here. */
   readonly ssl = { verifyError: (): Error | null => this[state].chainError ?? null };
-  private declare readonly [state]: State;
+  declare private readonly [state]: State;
 
   constructor(plain: Socket, parts: Parts) {
     super(parts.options, parts.proc);

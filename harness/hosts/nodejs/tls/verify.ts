@@ -68,7 +68,7 @@ function dateProblem({ validFrom, validTo }: X509Certificate, nowMs: number): Pr
 function buildChain(sent: readonly X509Certificate[], trust: Trust, nowMs: number): Verdict {
   const chain = [sent[0]!];
   const isAuthority = (one: X509Certificate): boolean => trust.authoritiesFor(one).some(({ raw }) => raw.equals(one.raw));
-  for (let isTrusted = false; ; ) {
+  for (let isTrusted = false; ;) {
     const last = chain.at(-1)!;
     if (isSelfSigned(last)) {
       const problem = chain.length === 1 ? "DEPTH_ZERO_SELF_SIGNED_CERT" : "SELF_SIGNED_CERT_IN_CHAIN";

@@ -50,17 +50,18 @@ const scenario = (name: string, sql: string): string => {
   return write(`${name}.yaml`, `app: ./${name}.app.js`, ...rest, "settle: 30s", "strategy: random", "runs: 1");
 };
 
-it.for([{ flags: [] }, { flags: ["--live"] }])("a dump with owners and a migration apply, with the flags $flags", async ({
-  flags,
-}, { skip }) => {
-  skip(flags.length > 0 && !existsSync("/usr/lib/postgresql"));
-  expect(await run(scenario("till", "./db"), ...flags, "--shrink", "none")).toEqual({
-    status: 0,
-    said: expect.stringMatching(
-      /applied 2 files from \.\/db: 1_dump\.sql, 2_count_down\.sql; .*the down section of 2_count_down/,
-    ),
-  });
-});
+it.for([{ flags: [] }, { flags: ["--live"] }])(
+  "a dump with owners and a migration apply, with the flags $flags",
+  async ({ flags }, { skip }) => {
+    skip(flags.length > 0 && !existsSync("/usr/lib/postgresql"));
+    expect(await run(scenario("till", "./db"), ...flags, "--shrink", "none")).toEqual({
+      status: 0,
+      said: expect.stringMatching(
+        /applied 2 files from \.\/db: 1_dump\.sql, 2_count_down\.sql; .*the down section of 2_count_down/,
+      ),
+    });
+  },
+);
 
 it("an extension that is not available comes with advice", async () => {
   write("vector.sql", "select 1;", "create extension vector;");

@@ -121,7 +121,7 @@ describe.skipIf(!existsSync(join(bin, "postgres")))("against a real PostgreSQL, 
         // A session waits for good if it is blocked, and not by one that it blocks itself.
         const blocked = `select p from unnest(array[${pids}]) p where pg_blocking_pids(p) <> '{}'
           and not exists (select from unnest(pg_blocking_pids(p)) q where p = any(pg_blocking_pids(q)))`;
-        for (let calm = 0; calm < 3 && real.some(({ isBusy }) => isBusy); ) {
+        for (let calm = 0; calm < 3 && real.some(({ isBusy }) => isBusy);) {
           const waiting = await judge.ask(blocked);
           calm = real.every(({ isBusy, pid }) => !isBusy || waiting.includes(`(${pid})`)) ? calm + 1 : 0;
           if (calm > 0) await sleep(5);

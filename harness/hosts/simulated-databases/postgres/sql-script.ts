@@ -158,7 +158,7 @@ class ScriptReader {
   private skipComment(offset: number): void {
     const delimiters = /\/\*|\*\//g;
     delimiters.lastIndex = offset + 2;
-    for (let depth = 1; depth > 0; ) {
+    for (let depth = 1; depth > 0;) {
       const [found] = delimiters.exec(this.sql) ?? this.refuse(offset, "this comment is never closed; add */");
       depth += found === "/*" ? 1 : -1;
     }

@@ -5,7 +5,7 @@ export function matchesGlob(pattern: string, text: string): boolean {
   let p = 0;
   // Only the last star ever needs to take more, so matching never takes exponential time.
   let star: { readonly after: number; taken: number } | undefined;
-  for (let t = 0; t < text.length; ) {
+  for (let t = 0; t < text.length;) {
     if (pattern[p] === "*") {
       star = { after: ++p, taken: t };
       continue;

@@ -147,7 +147,7 @@ export class RedisServer implements Shared {
   work(): void {
     this.begin();
     for (const [session, { wait }] of this.blocked) if (wait.keys.length === 0) this.retry(session, "");
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       this.serveBlocked();
       isBusy = false;
       for (const session of this.sessions) while (this.serveNext(session)) isBusy = true;

@@ -169,7 +169,7 @@ export class Connection {
   /** Runs all statements of a script. `before` sees each. @throws Failure */
   exec(sql: string, before?: (statement: Prepared) => void): void {
     this.wasm.lend(sql, (text, length) => {
-      for (let at = text; at < text + length; ) {
+      for (let at = text; at < text + length;) {
         let statement: Prepared | undefined;
         try {
           const prepared = this.prepareAt(at);

@@ -38,37 +38,32 @@ function inNode(args: readonly string[], isNew = false): string[] | undefined {
 }
 
 describe("random statements", () => {
-  it.for([
-    "better-sqlite3",
-    "better-sqlite3-13",
-    "sqlite3",
-    "node:sqlite",
-    "@libsql/client",
-  ])("give the same values and errors as in %s", async (driver, { skip }) => {
-    const ours = await printedBy(project, { entry: "./statements.cjs", args: [driver, "/data", seeds] });
-    expect(ours).toHaveLength(100 * Number(seeds));
-    const real = inNode(
-      ["--expose-gc", "statements.cjs", driver, mkdtempSync(join(scratch, "data-")), seeds],
-      /13|node:/.test(driver),
-    );
-    if (real === undefined) return skip(`the native part of ${driver} does not load here`);
-    const differences = real.flatMap((line, i) => (line === ours[i] ? [] : [{ real: line, ours: ours[i] }]));
-    expect(differences.slice(0, 6)).toEqual([]);
-  });
+  it.for(["better-sqlite3", "better-sqlite3-13", "sqlite3", "node:sqlite", "@libsql/client"])(
+    "give the same values and errors as in %s",
+    async (driver, { skip }) => {
+      const ours = await printedBy(project, { entry: "./statements.cjs", args: [driver, "/data", seeds] });
+      expect(ours).toHaveLength(100 * Number(seeds));
+      const real = inNode(
+        ["--expose-gc", "statements.cjs", driver, mkdtempSync(join(scratch, "data-")), seeds],
+        /13|node:/.test(driver),
+      );
+      if (real === undefined) return skip(`the native part of ${driver} does not load here`);
+      const differences = real.flatMap((line, i) => (line === ours[i] ? [] : [{ real: line, ours: ours[i] }]));
+      expect(differences.slice(0, 6)).toEqual([]);
+    },
+  );
 });
 
-it.for([
-  "better-sqlite3",
-  "better-sqlite3-13",
-  "sqlite3",
-  "node:sqlite",
-])("copies, functions and the order of calls are as in %s", async (driver, { skip }) => {
-  const ours = await printedBy(project, { entry: "./features.cjs", args: [driver, "/data"] });
-  expect(ours.at(-1)).toMatch(/^\[.*(?:false|not open"|2\]\])\]$/);
-  const real = inNode(["features.cjs", driver, mkdtempSync(join(scratch, "data-"))], /13|node:/.test(driver));
-  if (real === undefined) return skip(`the native part of ${driver} does not load here`);
-  expect(ours).toEqual(real);
-});
+it.for(["better-sqlite3", "better-sqlite3-13", "sqlite3", "node:sqlite"])(
+  "copies, functions and the order of calls are as in %s",
+  async (driver, { skip }) => {
+    const ours = await printedBy(project, { entry: "./features.cjs", args: [driver, "/data"] });
+    expect(ours.at(-1)).toMatch(/^\[.*(?:false|not open"|2\]\])\]$/);
+    const real = inNode(["features.cjs", driver, mkdtempSync(join(scratch, "data-"))], /13|node:/.test(driver));
+    if (real === undefined) return skip(`the native part of ${driver} does not load here`);
+    expect(ours).toEqual(real);
+  },
+);
 
 it.each([
   ["knex", "better-sqlite3"],

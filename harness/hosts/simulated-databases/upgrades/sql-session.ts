@@ -40,7 +40,7 @@ export class SqlSession {
     converse: (session: SqlSession) => Promise<void>,
     sleep: (ms: number) => Promise<void>,
   ): Promise<MigrationOutcome> {
-    for (let i = 0; i < scripts.length; ) {
+    for (let i = 0; i < scripts.length;) {
       const session = new SqlSession(scripts[i]!);
       await converse(session);
       session.closed();

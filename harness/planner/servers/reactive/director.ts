@@ -86,7 +86,7 @@ function playMoves(scene: Scene): void {
   if (scene.members.length > 1) deposeLeader(scene, pickOutage);
   let move: Move = moves.failover;
   scene.takesOutSeveral = chance.odds(70);
-  for (let left = plan.moveCount - 1; left > 0 && !requests.isExhausted && scene.members.length > 1; ) {
+  for (let left = plan.moveCount - 1; left > 0 && !requests.isExhausted && scene.members.length > 1;) {
     const next = [...weights.keys()].filter((one) => (one.applies?.(scene) ?? true) && (one !== move || !one.isPrelude));
     move = weighted(chance, next, (one) => weights.get(one)!);
     scene.endOutage();

@@ -90,7 +90,7 @@ export class Writer {
     const servers = this.asked.filter((server) => !requests.traffic.ignored.includes(server));
     const done = (): Request | undefined =>
       (requests.successes.write?.sentUs ?? -1) >= fromUs ? requests.successes.write : undefined;
-    for (let waitUs: number = pauseUs.min; done() === undefined && stage.nowUs < fromUs + limitUs; ) {
+    for (let waitUs: number = pauseUs.min; done() === undefined && stage.nowUs < fromUs + limitUs;) {
       const untilUs = stage.nowUs + waitUs;
       // A refusal comes at once, and then the next server is asked.
       for (let left = Math.max(1, servers.length); left > 0 && done() === undefined && stage.nowUs < untilUs; left--) {

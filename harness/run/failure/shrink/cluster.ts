@@ -35,7 +35,7 @@ export function withOneClient(prepared: Prepared, candidate: Candidate): Candida
 /** Removes servers in pairs, then singly: many failures need an odd cluster size. */
 export function removeServers(search: Search): void {
   for (const count of [2, 1]) {
-    for (let removed = true; removed; ) {
+    for (let removed = true; removed;) {
       const ids = search.best.scenario.servers.map(({ id }) => id).reverse();
       const groups = count === 1 ? ids.map((id) => [id]) : ids.flatMap((a, i) => ids.slice(i + 1).map((b) => [a, b]));
       removed = groups.some((group) => {
@@ -52,7 +52,7 @@ export function removeServers(search: Search): void {
 export function fewerServers(search: Search, tries: (candidate: Candidate) => boolean): void {
   for (const { name } of search.prepared.protocol.roles) {
     for (const count of [2, 1]) {
-      for (let removed = true; removed; ) {
+      for (let removed = true; removed;) {
         const ids = search.best.scenario.servers.filter(({ role }) => role === name).map(({ id }) => id);
         const groups = count === 1 ? ids.map((id) => [id]) : ids.flatMap((a, i) => ids.slice(i + 1).map((b) => [a, b]));
         removed = groups.slice(ids.length > fewServers ? -1 : 0).some((group) => {

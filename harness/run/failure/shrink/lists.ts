@@ -58,7 +58,7 @@ export function removeChunks(search: Search, which: List, tries: Tries = (candid
   const takes = (gone: readonly Part[]): boolean => without(search, which, gone, tries);
   if (items().length === 0 || takes(items())) return;
   // A failure needs few parts as a rule: whole halves go first.
-  for (let halved = true; halved && items().length > 3; ) {
+  for (let halved = true; halved && items().length > 3;) {
     const middle = items().length >> 1;
     halved = takes(items().slice(0, middle)) || takes(items().slice(middle));
   }
@@ -93,7 +93,7 @@ function without(search: Search, which: List, gone: readonly Part[], tries: Trie
 
 /** Tries to remove every pair of parts, because some can only be removed together. */
 export function removePairs(search: Search): void {
-  for (let again = true; again; ) {
+  for (let again = true; again;) {
     const { faults, operations } = search.best.plan;
     const ids = [...faults, ...operations].map(({ id }) => id);
     if (ids.length > maxPaired) return;

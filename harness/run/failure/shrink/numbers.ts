@@ -18,7 +18,7 @@ export function shrinkNumber(
   const floor = Math.floor(min / step);
   const arbitrary = fc.integer({ min: floor, max: Math.max(floor, Math.floor(value / step)) });
   let [now, refused]: [number, unknown] = [Math.floor(value / step), undefined];
-  for (let moved = true; moved; ) {
+  for (let moved = true; moved;) {
     moved = false;
     for (const { value: next, context } of arbitrary.shrink(now, refused)) {
       if (next * step >= value || next * step < min) continue;

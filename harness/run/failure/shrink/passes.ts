@@ -76,7 +76,7 @@ export function minimise(search: Search, isPinned = false): void {
   else reduce(search, isPinned);
   search.allowLongRuns();
   search.allowEvents(2);
-  for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
+  for (let before: Candidate | undefined; before !== search.best && !search.over;) {
     before = search.best;
     search.forgetRejected();
     removeSingleParts(search, "faults");
@@ -294,7 +294,7 @@ function simplifyEnvironment(search: Search, calm: number, few: number): void {
 /** Removes parts, simplifies the rest, and repeats, because simpler parts may allow more removals. */
 function toLocalMinimum(search: Search, order: readonly List[] = ["faults", "operations"]): void {
   search.forgetRejected();
-  for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
+  for (let before: Candidate | undefined; before !== search.best && !search.over;) {
     before = search.best;
     removeParts(search, order);
     mergeFaults(search);
@@ -304,7 +304,7 @@ function toLocalMinimum(search: Search, order: readonly List[] = ["faults", "ope
 }
 
 function removeParts(search: Search, order: readonly List[]): void {
-  for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
+  for (let before: Candidate | undefined; before !== search.best && !search.over;) {
     before = search.best;
     removeIrrelevantParts(search);
     for (const which of order) reduceList(search, which);

@@ -317,7 +317,7 @@ export class Search implements Best {
     let options: RunOptions = { plan: candidate.plan, budgets: this.budgets(max), reuses: "run", ...this.ending };
     if (this.countsTime && this.found === undefined)
       options = { ...options, ...bareTrace, onRecording: ({ trace }) => this.keepTrace(candidate, trace) };
-    for (let left = repeats ? 1 : tries; ; ) {
+    for (let left = repeats ? 1 : tries; ;) {
       const run = runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options);
       this.runs++;
       this.work += (this.countsTime ? run.activity?.workUs : undefined) ?? run.events + (run.excessWork ?? 0);

@@ -22,7 +22,7 @@ export function resetOptions(search: Search): void {
 export function simplerFaults(search: Search): void {
   const cluster = clusterOf(search.best.scenario, search.catalogue);
   for (const { id } of search.best.plan.faults) {
-    for (let simpler = true; simpler; ) {
+    for (let simpler = true; simpler;) {
       const planned = search.fault(id)!;
       const variants = search.prepared.faults.get(planned.fault)!.simpler(planned.params, cluster);
       simpler = variants.some((variant) =>
@@ -37,7 +37,7 @@ export function simplerFaults(search: Search): void {
 
 /** Merges faults of the same type into one that spans them all. */
 export function mergeFaults(search: Search): void {
-  for (let again = true; again; ) {
+  for (let again = true; again;) {
     again = false;
     const { faults } = search.best.plan;
     for (const [i, first] of faults.entries()) {
@@ -113,7 +113,7 @@ export function simplerOperations(search: Search): void {
 
 /** Follows fast-check's search for the smallest values of one operation. */
 function shrinkValues(search: Search, id: string): void {
-  for (let isSmaller = true; isSmaller; ) {
+  for (let isSmaller = true; isSmaller;) {
     isSmaller = false;
     for (const candidate of search.prepared.workload.shrinkValues?.(search.operation(id)!) ?? []) {
       isSmaller = search.accepts(search.withOperation(candidate));

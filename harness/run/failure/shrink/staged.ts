@@ -31,7 +31,7 @@ export function minimiseStaged(search: Search): void {
     search.accepts(search.with({ operations: withSources(workload, sent, [...earlier, ...sent.slice(-1)]) })),
   );
   search.within(1 / 4, () => removeChunks(search, "faults"));
-  for (let before: unknown; before !== search.best && !search.over; ) {
+  for (let before: unknown; before !== search.best && !search.over;) {
     before = search.best;
     search.forgetRejected();
     reduceList(search, "operations");

@@ -79,17 +79,12 @@ describe("a response to a request that deletes its code", () => {
       generated: isGenerated ? [value] : [],
     });
 
-  it.each([
-    "7f3a",
-    "481516",
-    "1815162342",
-    "qwertzui",
-    "QWERTZUI",
-    "tok_481516",
-    uuid,
-  ])("spends it for the generated value %s", (value) => {
-    expect([redeem(value, true), redeem(value, false), redeem(value, true, value)]).toEqual([true, false, false]);
-  });
+  it.each(["7f3a", "481516", "1815162342", "qwertzui", "QWERTZUI", "tok_481516", uuid])(
+    "spends it for the generated value %s",
+    (value) => {
+      expect([redeem(value, true), redeem(value, false), redeem(value, true, value)]).toEqual([true, false, false]);
+    },
+  );
 
   it("spends it for a session in a cookie", () => {
     const example = { body: { code: "sesame" }, rows: { codes: [{ code: "sesame" }, null] } } as const;

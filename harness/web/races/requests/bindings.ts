@@ -30,9 +30,7 @@ export type ProducedValue = Pick<Output, "noun" | "field" | "aliases" | "isForei
 
 /** "word": a text that differs from request to request. "usual": the example, or a value that stays the same. */
 export type Source =
-  | ProducedValue
-  | { readonly from: "word" | "usual" | "nowhere" }
-  | { readonly from: "list"; readonly value: unknown };
+  ProducedValue | { readonly from: "word" | "usual" | "nowhere" } | { readonly from: "list"; readonly value: unknown };
 
 /** What is known of the app while bindings are tried. */
 export interface Knowledge {

@@ -190,7 +190,7 @@ export class BackgroundDirector {
   }
 
   private runWaiting(): void {
-    for (const untilUs = this.run.nowUs + maxBusyUs; this.run.nowUs < untilUs; ) {
+    for (const untilUs = this.run.nowUs + maxBusyUs; this.run.nowUs < untilUs;) {
       this.awaitIdle();
       const [next] = this.control.waiting();
       if (next === undefined) return;

@@ -121,7 +121,7 @@ export class ScriptedRunner implements AppRunner {
         this.cost += this.startCost;
         const maxCost =
           hasSegments && run.can.repeatExactly ? this.cost + segmentCostOf(this.startCost) : Number.POSITIVE_INFINITY;
-        for (let job = first; ; ) {
+        for (let job = first; ;) {
           const { events, instruments } = run;
           const workMs = instruments?.workMs ?? 0;
           isExecuting = true;

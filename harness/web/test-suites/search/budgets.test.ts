@@ -84,14 +84,14 @@ it.each([
   [true, "/all", ["SELECT FROM carts", "DELETE FROM carts", "DELETE FROM items"], ["carts"]],
   [false, "/drain", ["SELECT FROM jobs", "DELETE FROM jobs"]],
   [false, "/me", ["DELETE FROM carts WHERE owner = 1", "DELETE FROM items WHERE owner = 1"], ["carts"], { cookie: "s=1" }],
-])("tells whether a request only empties the database: %s for %s with %j", (expected, url, texts, used: string[] = [], headers: Record<
-  string,
-  string
-> = {}) => {
-  const call: Call = { f: "DELETE /", url, headers };
-  const after = { tables: { products: { kind: "sql", rows: ["{}"] } } } as unknown as Snapshot;
-  expect(isReset({ call, activity: activityOf(...texts) }, after, used)).toBe(expected);
-});
+])(
+  "tells whether a request only empties the database: %s for %s with %j",
+  (expected, url, texts, used: string[] = [], headers: Record<string, string> = {}) => {
+    const call: Call = { f: "DELETE /", url, headers };
+    const after = { tables: { products: { kind: "sql", rows: ["{}"] } } } as unknown as Snapshot;
+    expect(isReset({ call, activity: activityOf(...texts) }, after, used)).toBe(expected);
+  },
+);
 
 it("repeats the holds before a write, and before the last read of a table that is then written", () => {
   const texts = ["SELECT FROM users", "SELECT FROM carts", "SELECT FROM users", "SELECT FROM carts", "SELECT FROM carts"];

@@ -30,7 +30,7 @@ const modeOf = ({ mode }: BigIntStats): number => Number(mode) & 0o7777;
 function* chunksOf(path: string, start = 0): Generator<Buffer> {
   const fd = fs.openSync(path, "r");
   try {
-    for (let position = start; ; ) {
+    for (let position = start; ;) {
       const chunk = Buffer.allocUnsafe(1 << 16);
       const length = fs.readSync(fd, chunk, 0, chunk.length, position);
       if (length === 0) return;

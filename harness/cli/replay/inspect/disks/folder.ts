@@ -204,7 +204,7 @@ function writeFile(path: Buffer, file: SavedFile): void {
   try {
     ftruncateSync(descriptor, file.size);
     for (const [at, bytes] of file.pieces())
-      for (let done = 0; done < bytes.length; ) done += writeSync(descriptor, bytes, done, bytes.length - done, at + done);
+      for (let done = 0; done < bytes.length;) done += writeSync(descriptor, bytes, done, bytes.length - done, at + done);
   } catch (error) {
     unlinkSync(path);
     throw error;

@@ -11,7 +11,7 @@ import { checkCaptureFile, writeCaptureFile } from "./capture-file.ts";
 import { encodePcapng } from "./pcapng.ts";
 
 function* framesOf(file: Buffer): Generator<{ atUs: number; packet: Buffer; options: string }> {
-  for (let at = 0; at < file.length; ) {
+  for (let at = 0; at < file.length;) {
     const block = file.subarray(at, at + file.readUInt32LE(at + 4));
     at += block.length;
     expect([block.length % 4, block.readUInt32LE(block.length - 4)]).toEqual([0, block.length]);

@@ -104,7 +104,7 @@ export function grpcRequest({ service, port }: Action & { kind: "grpc" }, host: 
 }
 
 function judgeGrpc(response: Buffer): Outcome | undefined {
-  for (let at = 0; at + frameHeaderBytes <= response.length; ) {
+  for (let at = 0; at + frameHeaderBytes <= response.length;) {
     const [type, flag] = [response[at + 3], response[at + 4]!];
     if (at === 0 && type !== frames.settings) return { problem: "the response is not HTTP/2" };
     const end = at + frameHeaderBytes + response.readUIntBE(at, 3);

@@ -56,7 +56,7 @@ function entriesOf(archive: Buffer): StartFiles {
   const tar = gunzipSync(archive);
   const entries: [string, Buffer][] = [];
   let longName: string | undefined;
-  for (let at = 0; at + 512 <= tar.length && tar[at] !== 0; ) {
+  for (let at = 0; at + 512 <= tar.length && tar[at] !== 0;) {
     const field = (from: number, length: number): string => tar.toString("utf8", at + from, at + from + length).split("\0")[0]!;
     const body = tar.subarray(at + 512, at + 512 + Number.parseInt(field(124, 12), 8));
     const type = field(156, 1);

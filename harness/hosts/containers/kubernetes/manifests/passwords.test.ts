@@ -42,19 +42,14 @@ it.each([
   expect(masked(password, [pod()], [["CONFIG", file]])).toMatch(mask);
 });
 
-it.each([
-  "ADMIN_PASSWORD",
-  "replPassword",
-  "secretKey",
-  "requirepass",
-  "masterauth",
-  "PASSWORDS_0",
-  "PASSWORDS_ANNA",
-])("has one rule for the name %s", (name) => {
-  expect(masked(password, [pod({ env: [{ name, value: password }] })])).toMatch(mask);
-  expect(masked(password, [pod(), configMap({ [name]: password })])).toMatch(mask);
-  expect(masked(password, [pod()], [[name, password]])).toMatch(mask);
-});
+it.each(["ADMIN_PASSWORD", "replPassword", "secretKey", "requirepass", "masterauth", "PASSWORDS_0", "PASSWORDS_ANNA"])(
+  "has one rule for the name %s",
+  (name) => {
+    expect(masked(password, [pod({ env: [{ name, value: password }] })])).toMatch(mask);
+    expect(masked(password, [pod(), configMap({ [name]: password })])).toMatch(mask);
+    expect(masked(password, [pod()], [[name, password]])).toMatch(mask);
+  },
+);
 
 it.each([
   ["app:plums", "plums"],

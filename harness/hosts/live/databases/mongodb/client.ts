@@ -28,7 +28,7 @@ export function mongoClient(target: Target): MongoClient {
   };
   const all: MongoClient["all"] = async (command) => {
     let documents: Buffer[] = [];
-    for (let next = command; ; ) {
+    for (let next = command; ;) {
       // The documents stay bytes, because they are written back unchanged.
       const { cursor } = deserialize(await run(next), { useBigInt64: true, fieldsAsRaw: { firstBatch: true, nextBatch: true } });
       const { id, ns: namespace, firstBatch, nextBatch } = cursor;

@@ -24,7 +24,7 @@ export function sectionsOf(message: Buffer): { readonly body: Buffer; readonly l
   const end = message.length - (message.readUInt32LE(headerLength) & flagBits.hasChecksum ? 4 : 0);
   const lists = new Map<string, Buffer[]>();
   let body: Buffer = Buffer.alloc(0);
-  for (let at = headerLength + 4; at < end; ) {
+  for (let at = headerLength + 4; at < end;) {
     const section = sized(message, at + 1);
     if (message[at] === 0) body = section;
     else {

@@ -56,7 +56,7 @@ async function readResults(receive: () => Promise<Buffer>): Promise<Row[][]> {
     return payload;
   };
   const results: Row[][] = [];
-  for (let status: number = statusBits.moreResults; status & statusBits.moreResults; ) {
+  for (let status: number = statusBits.moreResults; status & statusBits.moreResults;) {
     const rows: Row[] = [];
     let payload = await next();
     if (payload[0] === 0) status = readOk(payload).status;

@@ -156,7 +156,7 @@ export class MysqlReader {
 
   /** Of several results, the last one that is not empty is shown. */
   private *results(prepared?: Prepared): Response<Result> {
-    for (let outcome: Result = {}; ; ) {
+    for (let outcome: Result = {}; ;) {
       const first = yield;
       const [own, status] = isError(first) || first[0] === 0 ? endOf(first) : yield* this.resultSet(first, prepared);
       if (own.error !== undefined || own.rowCount !== 0 || outcome.result === undefined) outcome = own;

@@ -22,7 +22,7 @@ export const statusBits = { inTransaction: 0x01, moreResults: 0x08, cursorExists
 
 /** The length of the first message in `bytes`, with the packets that continue it. Undefined if it is incomplete. */
 export function messageLength(bytes: Buffer): number | undefined {
-  for (let at = 0; at + 4 <= bytes.length; ) {
+  for (let at = 0; at + 4 <= bytes.length;) {
     const length = bytes.readUIntLE(at, 3);
     at += 4 + length;
     if (length < maxPayload) return at <= bytes.length ? at : undefined;
@@ -108,7 +108,7 @@ export type Row = readonly (Buffer | null)[];
 
 export function readRow(payload: Buffer): Row {
   const row: (Buffer | null)[] = [];
-  for (const fields = new Fields(payload); fields.hasMore; ) row.push(fields.value());
+  for (const fields = new Fields(payload); fields.hasMore;) row.push(fields.value());
   return row;
 }
 

@@ -45,7 +45,7 @@ async function connect(port: number): Promise<(sql: string) => Results> {
   const exchange = (request: Buffer): Results => {
     writeSync(handle.fd, request);
     const received: Buffer[] = [];
-    for (let rest: Buffer = Buffer.alloc(0); ; ) {
+    for (let rest: Buffer = Buffer.alloc(0); ;) {
       const [messages, left] = split(Buffer.concat([rest, buffer.subarray(0, readSync(handle.fd, buffer))]));
       rest = left;
       received.push(...messages);

@@ -227,7 +227,7 @@ export function filesOfExtension(folder: string, name: string): [string, Buffer]
 /** The files of a tar archive whose names are short. The name of a folder ends with a slash. */
 function untar(archive: Buffer): [string, Buffer][] {
   const found: [string, Buffer][] = [];
-  for (let at = 0; at < archive.length && archive[at] !== 0; ) {
+  for (let at = 0; at < archive.length && archive[at] !== 0;) {
     const name = archive.toString("utf8", at, at + 100).replace(/\0.*/s, "");
     const size = Number.parseInt(archive.toString("latin1", at + 124, at + 136), 8);
     const isFolder = archive[at + 156] === "5".charCodeAt(0);

@@ -42,7 +42,7 @@ async function outputOf(name: string): Promise<string> {
       close: () => socket.end(),
       statement() {},
     });
-    socket.on("data", (bytes) => act(() => session.receive(bytes)));
+    socket.on("data", (bytes: Buffer) => act(() => session.receive(bytes)));
     socket.on("error", () => {}).on("close", () => act(() => session.hangUp()));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");

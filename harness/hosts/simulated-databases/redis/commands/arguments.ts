@@ -102,7 +102,7 @@ export function cursorOf(text: string): number {
 export function scanOptions(words: readonly string[], hasType: boolean) {
   let [pattern, count] = ["*", 10];
   let type: string | undefined;
-  for (const options = new Options(words); options.left > 0; ) {
+  for (const options = new Options(words); options.left > 0;) {
     if (options.take("count", 1)) count = integer(options.next());
     else if (options.take("match", 1)) pattern = options.next();
     else if (hasType && options.take("type", 1)) type = options.next().toLowerCase();

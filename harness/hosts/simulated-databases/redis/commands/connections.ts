@@ -16,7 +16,7 @@ function rename(session: RedisSession, name: string): Reply {
 function hello({ session, server }: Call, args: readonly string[]): Reply {
   const protocol = args.length > 0 ? integer(args[0]!, "Protocol version is not an integer or out of range") : session.protocol;
   if (protocol !== 2 && protocol !== 3) refuseAs("NOPROTO unsupported protocol version");
-  for (const options = new Options(args.slice(1)); options.left > 0; ) {
+  for (const options = new Options(args.slice(1)); options.left > 0;) {
     if (options.take("setname", 1)) rename(session, options.next());
     else if (options.take("auth", 2)) {
       options.next();
@@ -49,7 +49,7 @@ function kill({ server, session }: Call, args: readonly string[]): Reply {
   const isOldForm = args.length === 1;
   let chosen = [...server.sessions];
   let sparesItself = !isOldForm;
-  for (const options = new Options(isOldForm ? ["addr", ...args] : args); options.left > 0; ) {
+  for (const options = new Options(isOldForm ? ["addr", ...args] : args); options.left > 0;) {
     const [filter, value] = [oneOf(options.next(), "id", "addr", "type", "skipme", "user", "laddr"), options.next()];
     if (filter === "id") chosen = chosen.filter(({ id }) => id === atLeast(1, value, "client-id should be greater than 0"));
     else if (filter === "addr") chosen = chosen.filter(({ peer }) => peer.address === value);

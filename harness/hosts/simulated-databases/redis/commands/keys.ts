@@ -98,7 +98,7 @@ export const keyCommands: Commands = {
   }),
   copy: writes(-3, (call, [key, newKey, ...words]) => {
     let [to, replaces] = [call.db, false];
-    for (const options = new Options(words); options.left > 0; ) {
+    for (const options = new Options(words); options.left > 0;) {
       if (options.take("replace")) replaces = true;
       else if (options.take("db", 1)) to = databaseAt(call, options.next());
       else syntaxError();

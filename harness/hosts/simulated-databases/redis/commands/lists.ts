@@ -72,7 +72,7 @@ function popMany(call: Call, args: readonly string[], timeout?: string): Reply |
 function positions({ db }: Call, key: string, item: string, words: readonly string[]): Reply {
   let [rank, limit] = [1, 0];
   let count: number | undefined;
-  for (const options = new Options(words); options.left > 0; ) {
+  for (const options = new Options(words); options.left > 0;) {
     if (options.take("rank", 1)) rank = integer(options.next());
     else if (options.take("count", 1)) count = atLeast(0, options.next(), "COUNT can't be negative");
     else if (options.take("maxlen", 1)) limit = atLeast(0, options.next(), "MAXLEN can't be negative");

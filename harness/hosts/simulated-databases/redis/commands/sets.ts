@@ -82,7 +82,7 @@ export const setCommands: Commands = {
     const length = atLeast(1, text, "numkeys should be greater than 0");
     if (length > words.length) refuse("Number of keys can't be greater than number of args");
     let limit = 0;
-    for (const options = new Options(words.slice(length)); options.left > 0; ) {
+    for (const options = new Options(words.slice(length)); options.left > 0;) {
       limit = options.take("limit", 1) ? atLeast(0, options.next(), "LIMIT can't be negative") : syntaxError();
     }
     return Math.min(combine(call, "inter", words.slice(0, length)).size, limit || Infinity);

@@ -57,7 +57,7 @@ function within({ db }: Call, key: string, by: By, min: string, max: string, isR
 /** ZRANGE and its older forms, which have a fixed kind of range and direction. */
 function range(call: Call, [key, start, stop, ...words]: readonly string[], by?: By, isReversed?: boolean) {
   let [hasScores, offset, limit] = [false, 0, -1];
-  for (const options = new Options(words); options.left > 0; ) {
+  for (const options = new Options(words); options.left > 0;) {
     if (call.name !== "zrangestore" && options.take("withscores")) hasScores = true;
     else if (options.take("limit", 2)) [offset, limit] = [integer(options.next()), integer(options.next())];
     else if (isReversed === undefined && options.take("rev")) isReversed = true;
@@ -175,7 +175,7 @@ function combine(call: Call, how: "inter" | "union" | "diff", [text, ...words]: 
   const isCount = call.name === "zintercard";
   const isWeighed = how !== "diff" && !isCount;
   let [weights, aggregate, hasScores, limit] = [inputs.map(() => 1), aggregates.sum, false, 0];
-  for (const options = new Options(words.slice(length)); options.left > 0; ) {
+  for (const options = new Options(words.slice(length)); options.left > 0;) {
     if (isWeighed && options.take("weights", length))
       weights = inputs.map(() => float(options.next(), "weight value is not a float"));
     else if (isWeighed && options.take("aggregate", 1)) aggregate = aggregates[oneOf(options.next(), "sum", "min", "max")];

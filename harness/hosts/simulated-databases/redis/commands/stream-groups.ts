@@ -216,7 +216,7 @@ function claimIdle(call: Call, args: Args): Reply {
   const minIdle = integer(idle, "Invalid min-idle-time argument for XAUTOCLAIM");
   const start = intervalId(first, "start");
   let [count, isJustId] = [100, false];
-  for (const options = new Options(words); options.left > 0; ) {
+  for (const options = new Options(words); options.left > 0;) {
     if (options.take("count", 1)) count = atLeast(1, options.next(), "COUNT must be > 0");
     else if (options.take("justid")) isJustId = true;
     else syntaxError();
@@ -249,7 +249,7 @@ function badSubcommand({ name }: Call): never {
 function groupOptions(call: Call, words: readonly string[]) {
   let makesStream = false;
   let entriesRead = -1;
-  for (const options = new Options(words); options.left > 0; ) {
+  for (const options = new Options(words); options.left > 0;) {
     if (call.name === "xgroup|create" && options.take("mkstream")) makesStream = true;
     else if (options.take("entriesread", 1)) entriesRead = integer(options.next());
     else badSubcommand(call);

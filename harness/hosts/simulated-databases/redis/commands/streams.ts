@@ -89,7 +89,7 @@ const ranges = (isReversed: boolean): Command =>
   reads(-4, ({ db }, [key, first, second, ...words]) => {
     const [start, end] = [intervalId(isReversed ? second : first, "start"), intervalId(isReversed ? first : second, "end")];
     let count = Infinity;
-    for (const options = new Options(words); options.left > 0; ) {
+    for (const options = new Options(words); options.left > 0;) {
       count = options.take("count", 1) ? integer(options.next()) : syntaxError();
     }
     const stream = db.get("stream", key);
@@ -104,7 +104,7 @@ const ranges = (isReversed: boolean): Command =>
 function setLastId({ db }: Call, key: string, id: StreamId, words: readonly string[]): Reply {
   let added: number | undefined;
   let maxDeletedId = 0n;
-  for (const options = new Options(words); options.left > 0; ) {
+  for (const options = new Options(words); options.left > 0;) {
     if (options.take("entriesadded", 1)) added = integer(options.next());
     else if (options.take("maxdeletedid", 1)) maxDeletedId = strictId(options.next());
     else syntaxError();

@@ -12,7 +12,7 @@ const units = ["ex", "px", "exat", "pxat"];
 function stringOptions(words: readonly string[], groups: readonly (readonly string[])[]) {
   const given = new Set<string>();
   let expiry: readonly [unit: string, amount: string] | undefined;
-  for (const options = new Options(words); options.left > 0; ) {
+  for (const options = new Options(words); options.left > 0;) {
     const word = options.next().toLowerCase();
     const group = groups.find((one) => one.includes(word)) ?? syntaxError();
     if (group.some((other) => other !== word && given.has(other))) syntaxError();

@@ -58,7 +58,7 @@ export function restartDependents(run: DisruptionRun, restarted: readonly NodeId
   for (const node of waiting) for (const next of dependentsOf(run, [node])) waiting.add(next);
   const isSatisfied = (node: NodeId): boolean =>
     plan.containers?.[node]?.isHealthAwaited !== true || stage.orchestrator!.isReady(node);
-  for (let last = restarted; waiting.size > 0; ) {
+  for (let last = restarted; waiting.size > 0;) {
     // Compose gives up if a dependency stays unhealthy.
     if (!load.writeUntil(() => last.every(isSatisfied), stage.nowUs + list.recoveryUs, pollUs)) return;
     const later = [...waiting].flatMap((node) => dependentsOf(run, [node]));
@@ -132,7 +132,7 @@ function rollOut({ load, stage, list, plan }: DisruptionRun, controllers: Contro
   const isUnready = (node: NodeId): boolean => !stage.isUp(node) || !stage.orchestrator!.isReady(node);
   const stateOf = (): string => [controllers.progressUs, ...nodes.map(isUnready)].join();
   // Clients write most often just after a change, which is when requests fail.
-  for (let hasChanged = true; hasChanged && controllers.progressUs !== undefined; ) {
+  for (let hasChanged = true; hasChanged && controllers.progressUs !== undefined;) {
     const before = stateOf();
     const avoided = nodes.filter(isUnready).map((node) => load.avoid(node));
     hasChanged = load.writeUntil(() => stateOf() !== before, controllers.progressUs + longestStepUs, pollUs);

@@ -128,17 +128,17 @@ describe.skipIf(lacks("postgres"))("requests", () => {
     ]);
   });
 
-  it.each([
-    "jest --no-cache --forceExit --bail 1",
-    "vitest run --bail 1",
-  ])("goes on after a disturbed test under %s", async (runner) => {
-    const run = await race(`node_modules/.bin/${runner} test/as-they-are/bail-`);
-    expect([run.tests.count, run.tests.disturbed.map(({ name }) => name), run.problem], run.output).toEqual([
-      3,
-      ["counts"],
-      undefined,
-    ]);
-  });
+  it.each(["jest --no-cache --forceExit --bail 1", "vitest run --bail 1"])(
+    "goes on after a disturbed test under %s",
+    async (runner) => {
+      const run = await race(`node_modules/.bin/${runner} test/as-they-are/bail-`);
+      expect([run.tests.count, run.tests.disturbed.map(({ name }) => name), run.problem], run.output).toEqual([
+        3,
+        ["counts"],
+        undefined,
+      ]);
+    },
+  );
 
   it("lists a route that a disturbed test did not reach", async () => {
     const { coverage, uncalled, output } = await race("node test/as-they-are/limited.js");
