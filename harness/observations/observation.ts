@@ -1,7 +1,6 @@
 /** An observation: a code with its evidence. results.ts explains what follows from it. Observations are not part of a run's digest. */
 
 import type { ViolationData } from "../protocol.ts";
-import { groupBy } from "../text/group-by.ts";
 import type { ObservationCode } from "./codes/index.ts";
 
 /** The evidence apart from the sentence. */
@@ -69,6 +68,6 @@ export function withAdvice({ advice, ...observation }: Observation, hasPassed: b
 export function foldObservations<One extends Pick<Observation, "text" | "item">>(
   observations: readonly One[],
 ): { text: string; all: One[] }[] {
-  const groups = groupBy(observations, ({ text, item }) => (item === undefined ? text : text.replace(item, "\0")));
+  const groups = Map.groupBy(observations, ({ text, item }) => (item === undefined ? text : text.replace(item, "\0")));
   return [...groups].map(([key, all]) => ({ text: key.replace("\0", () => all.map(({ item }) => item).join(", ")), all }));
 }

@@ -3,7 +3,6 @@
 import type { RecordedOperation } from "../check/checkers/recording.ts";
 import { isFinalRequest } from "../check/final-requests.ts";
 import { fingerprint } from "../check/search/fingerprint.ts";
-import { groupBy } from "../text/group-by.ts";
 import { isOfMarker } from "./markers.ts";
 import type { LostWrites, Workload } from "./workload.ts";
 
@@ -76,9 +75,9 @@ function compare(
   reads: readonly Read[],
 ): LostWrites | undefined {
   const sorted = reads.toSorted((a, b) => a.by.invoked - b.by.invoked);
-  const readsByKey = groupBy(sorted, ({ key }) => key);
+  const readsByKey = Map.groupBy(sorted, ({ key }) => key);
   const latest = new Map<unknown, { readonly round: readonly Read[]; readonly present: ReadonlySet<unknown> }>();
-  for (const [key, reliable] of groupBy(selectReliableReads(sorted, history), ({ key }) => key)) {
+  for (const [key, reliable] of Map.groupBy(selectReliableReads(sorted, history), ({ key }) => key)) {
     const round = latestRound(reliable);
     const recent = readsByKey.get(key)!.filter(({ by }) => by.returned > round[0]!.by.invoked);
     latest.set(key, { round, present: new Set(recent.flatMap(({ values }) => values.map((value) => fingerprint(value)))) });

@@ -11,7 +11,6 @@
 import type { Op } from "../check/checkers/recording.ts";
 import type { Observation } from "../observations/observation.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
-import { groupBy } from "../text/group-by.ts";
 import { firstEffects } from "./outages.ts";
 import type { Plan } from "./scenario.ts";
 import type { Setup } from "./world.ts";
@@ -76,7 +75,7 @@ function ignoredInEpisodes(operations: readonly ClientOperation[]): ClientOperat
   const ofKind = operations.filter((one) => kinds.has(nameOf(one)) && one.receiver != null);
   if (kinds.size !== 1 || operations.length - ofKind.length < minServed) return [];
   const isAlone = aloneAmong(operations);
-  const firsts = [...groupBy(ofKind, ({ receiver }) => receiver!).values()].flatMap((own) => {
+  const firsts = [...Map.groupBy(ofKind, ({ receiver }) => receiver!).values()].flatMap((own) => {
     const lastServed = own.findLastIndex(({ outcome }) => outcome === "ok");
     const episodes = own.filter((one, i) => i < lastServed && isUnanswered(one) && own[i - 1]?.outcome === "ok" && isAlone(one));
     return episodes.length >= minHung ? episodes : [];

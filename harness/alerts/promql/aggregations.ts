@@ -1,6 +1,5 @@
 /** PromQL's aggregation operators. */
 
-import { groupBy } from "../../text/group-by.ts";
 import { type Aggregation, type Element, EvaluationError, type ValueType, type Vector } from "./expression.ts";
 import { formatLabels, type Projection, projection, withLabels } from "./labels.ts";
 import { formatFloat, greatest, mean, minOf, quantile, sum, variance } from "./numbers.ts";
@@ -28,7 +27,7 @@ export const aggregationParameters: Readonly<Record<string, readonly ValueType[]
 
 /** Elements with the same projected labels, in the order in which each group first occurs. */
 export function groupsOf(vector: Vector, project: Projection): readonly Vector[] {
-  return [...groupBy(vector, ({ labels }) => formatLabels(project(labels))).values()];
+  return [...Map.groupBy(vector, ({ labels }) => formatLabels(project(labels))).values()];
 }
 
 /** NaN comes last in both directions. */

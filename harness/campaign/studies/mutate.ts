@@ -6,7 +6,6 @@ import type { Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
 import { worldOf } from "../../scenario/catalogue.ts";
 import { type EffectSite, type Mutation, mutationId, operators } from "../../sim/index.ts";
-import { groupBy } from "../../text/group-by.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
 import { emptyTotals } from "../totals.ts";
@@ -59,9 +58,9 @@ export function mutationsOf(
 ): readonly PlannedMutation[] {
   const acts = ways.filter(({ word }) => word !== "handled");
   const planned: PlannedMutation[] = [];
-  for (const atSite of groupBy(acts, ({ word, path }) => `${word} ${path[0]}`).values()) {
+  for (const atSite of Map.groupBy(acts, ({ word, path }) => `${word} ${path[0]}`).values()) {
     const names = new Set(atSite.map(({ name }) => name));
-    const byName = names.size > maxNames ? new Map([["*", atSite]]) : groupBy(atSite, ({ name }) => name);
+    const byName = names.size > maxNames ? new Map([["*", atSite]]) : Map.groupBy(atSite, ({ name }) => name);
     for (const [name, alike] of byName) {
       for (const [via, own] of callersOf(alike)) {
         const { word, path } = own[0]!;
@@ -90,7 +89,7 @@ function callersOf(ways: readonly FoundWay[]): ReadonlyMap<string | undefined, r
   const { word } = ways[0]!;
   if (word !== "sync" && word !== "write") return new Map([[undefined, ways]]);
   for (let depth = 1; ; depth++) {
-    const callers = groupBy(ways, ({ path }) => path[depth]);
+    const callers = Map.groupBy(ways, ({ path }) => path[depth]);
     if (callers.has(undefined) || callers.size > maxCallers) return new Map([[undefined, ways]]);
     if (callers.size > 1) return callers;
   }
@@ -99,7 +98,7 @@ function callersOf(ways: readonly FoundWay[]): ReadonlyMap<string | undefined, r
 /** One "older" mutation per record name, covering all lines that write it. */
 function planStaleRecords(acts: readonly FoundWay[]): readonly PlannedMutation[] {
   const writes = acts.filter(({ word }) => word === "write");
-  const byName = groupBy(writes, ({ name }) => name);
+  const byName = Map.groupBy(writes, ({ name }) => name);
   const all = byName.size > maxNames ? new Map([["*", writes]]) : byName;
   return [...all].map(([name, ways]) =>
     plan(
@@ -115,7 +114,7 @@ function planDuplicates(ways: readonly FoundWay[], { policy }: Scenario, { trans
   const once = ways.filter(
     ({ word, name }) => word === "handled" && (name === "request" ? !policy.retry : transport === "stream"),
   );
-  return [...groupBy(once, ({ name }) => name)].map(([name, own]) =>
+  return [...Map.groupBy(once, ({ name }) => name)].map(([name, own]) =>
     plan(
       { operator: "twice", name },
       own.map(({ path }) => path[0]!),

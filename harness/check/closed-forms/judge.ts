@@ -1,6 +1,5 @@
 /** Checks one part of a history with its closed form, and finds the first invalid operation. */
 
-import { groupBy } from "../../text/group-by.ts";
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
 import { prefix, selectOperations } from "./columns.ts";
@@ -140,7 +139,7 @@ function searchForContradiction(
 
 /** Those with the same key together. */
 export function groupByKey<T>(items: readonly T[], key: (item: T) => unknown): readonly (readonly T[])[] {
-  return [...groupBy(items, key).values()];
+  return [...Map.groupBy(items, key).values()];
 }
 
 /** The rank of the last return that a witness needs. */

@@ -18,7 +18,6 @@
  * remainders are 2 and 3. Had the second read returned 7, the first phase would have failed. Had it returned 5, the second would.
  */
 
-import { groupBy } from "../../text/group-by.ts";
 import type { Columns } from "./form.ts";
 
 /** The work that one history may take, apart from that for each of its operations. */
@@ -99,7 +98,7 @@ class SumSearch {
     for (let n = this.completed.length - 1; n >= 0; n--)
       this.firstReturns[n] = Math.min(ret[this.completed[n]!]!, this.firstReturns[n + 1]!);
     const descending = (some: readonly number[]): [number, number[]][] =>
-      [...groupBy(some, (i) => x[i]!)].sort(([a], [b]) => b - a);
+      [...Map.groupBy(some, (i) => x[i]!)].sort(([a], [b]) => b - a);
     this.amounts = descending(additions.filter((i) => ret[i] === end && x[i]! > 0)).map(([amount, own]) => ({
       amount,
       additions: own,

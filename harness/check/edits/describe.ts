@@ -2,7 +2,6 @@
 
 import type { NodeId, ViolationData } from "../../protocol.ts";
 import { shortened } from "../../text/data.ts";
-import { groupBy } from "../../text/group-by.ts";
 import { listWords } from "../../text/lists.ts";
 import { formatUs } from "../../text/units.ts";
 import { show } from "../anomaly.ts";
@@ -156,7 +155,7 @@ function isolatedAmong(behind: readonly Reading[], { history, edits, hasFaults }
   };
   const synchronized = new Set(history.filter(showsOthers).map(replicaOf));
   const removed = new Set(history.filter(({ input }) => input.f === "remove").map(({ input }) => input["item"]));
-  const kept = groupBy(
+  const kept = Map.groupBy(
     [...origins].filter(([item]) => !removed.has(item)),
     ([, origin]) => origin,
   );

@@ -1,6 +1,5 @@
 /** Jepsen's bank: every read of all accounts finds the same total, and no debt. */
 
-import { groupBy } from "../../text/group-by.ts";
 import { Anomalies, type ConsistencyResult, show } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { expectNames, isRead, placed, refuse, resultOf } from "./shared.ts";
@@ -16,7 +15,7 @@ export function checkBankTotal(history: History, total?: number): ConsistencyRes
       typeof output === "object" && output !== null ? Object.values(output) : refuse(read, "balances by account", output);
     return { place, balances, sum: balances.reduce((sum: number, balance) => sum + Number(balance), 0) };
   });
-  const expected = total ?? [...groupBy(reads, ({ sum }) => sum).values()].sort((a, b) => b.length - a.length)[0]?.[0]?.sum;
+  const expected = total ?? [...Map.groupBy(reads, ({ sum }) => sum).values()].sort((a, b) => b.length - a.length)[0]?.[0]?.sum;
   for (const { place, balances, sum } of reads) {
     const debt = balances.find((balance) => Number(balance) < 0);
     if (balances.some((balance) => typeof balance !== "number"))

@@ -1,6 +1,5 @@
 /** Checks that enqueued messages are delivered: Jepsen's total-queue, and the kafka workload of Jepsen and Maelstrom. */
 
-import { groupBy } from "../../text/group-by.ts";
 import { Anomalies, type ConsistencyResult, show, showKey } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { fingerprint } from "../search/fingerprint.ts";
@@ -11,7 +10,7 @@ export function checkTotalQueue(history: History): ConsistencyResult {
   const operations = placed(history);
   expectNames(operations, ["enqueue", "dequeue", "drain"]);
   const found = new Anomalies();
-  const enqueues = groupBy(
+  const enqueues = Map.groupBy(
     operations.filter(({ input }) => input.f === "enqueue"),
     ({ input }) => fingerprint(input.value),
   );
@@ -98,7 +97,7 @@ export function checkKafka(history: History): ConsistencyResult {
   expectNames(operations, ["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions"]);
   const found = new Anomalies();
   const isData = ({ input, outcome }: Placed): boolean => outcome === "ok" && ["send", "poll", "txn"].includes(input.f);
-  const attempts = groupBy(
+  const attempts = Map.groupBy(
     operations.flatMap((by) =>
       (Array.isArray(by.input.value) ? by.input.value : []).flatMap((step) => (step?.[0] === "send" ? [{ by, step }] : [])),
     ),
@@ -118,10 +117,10 @@ export function checkKafka(history: History): ConsistencyResult {
   };
   let unseen = 0;
   const all = operations.filter(isData).flatMap(messagesOf);
-  for (const messages of groupBy(all, ({ key }) => key).values()) {
-    const byOffset = groupBy(messages, ({ offset }) => offset);
+  for (const messages of Map.groupBy(all, ({ key }) => key).values()) {
+    const byOffset = Map.groupBy(messages, ({ offset }) => offset);
     const ranks = new Map(([...byOffset.keys()] as number[]).sort((a, b) => a - b).map((offset, rank) => [offset, rank]));
-    const byValue = groupBy(messages, ({ value }) => fingerprint(value));
+    const byValue = Map.groupBy(messages, ({ value }) => fingerprint(value));
     const furthest = messages.reduce<Message | undefined>(
       (max, one) => (one.isPolled && one.offset > (max?.offset ?? -1) ? one : max),
       undefined,

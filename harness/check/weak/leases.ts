@@ -1,7 +1,6 @@
 /** Checks that a lease lasts as long as it was granted for. Only a response that proves its end counts against it. */
 
 import { type ClockError, clockErrorAt } from "../../sim/model/clock-errors.ts";
-import { groupBy } from "../../text/group-by.ts";
 import { formatUs } from "../../text/units.ts";
 import { Anomalies, type ConsistencyResult } from "../anomaly.ts";
 import type { History } from "../history.ts";
@@ -51,7 +50,7 @@ export function checkLeases(history: History, { clockErrors = [], clientCrashes 
   const operations = placed(history);
   const succeeded = operations.filter(({ outcome }) => outcome === "ok");
   const byReturn = succeeded.toSorted((a, b) => a.returned - b.returned);
-  const byToken = groupBy(succeeded, (one) => responseOf(one).token);
+  const byToken = Map.groupBy(succeeded, (one) => responseOf(one).token);
   const found = new Anomalies();
   let first = 0;
   for (const grant of succeeded) {

@@ -1,6 +1,5 @@
 /** Checks sequential consistency and bounded staleness, which relax the real-time requirement of linearizability. */
 
-import { groupBy } from "../../text/group-by.ts";
 import { Anomalies, type ConsistencyResult } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { checkLinearizable } from "../linearizable.ts";
@@ -63,7 +62,7 @@ function findCycles(history: History, model: Model): ConsistencyResult | undefin
 /** Undefined if there is an order, else the operations at which the longest one ends. */
 function searchOrder(operations: readonly Placed[], model: Model): readonly number[] | "too hard" | undefined {
   // An operation of unknown outcome has a lane of its own: it may come at any time after those before it, or never.
-  const lanes = [...groupBy(operations, (one) => (one.outcome === "ok" ? one.process : one)).values()];
+  const lanes = [...Map.groupBy(operations, (one) => (one.outcome === "ok" ? one.process : one)).values()];
   const laneOf = new Map(lanes.flatMap(([first], lane) => (first!.outcome === "ok" ? [[first!.process, lane] as const] : [])));
   const open = [{ at: lanes.map(() => 0), states: {} as Readonly<Record<string, unknown>>, done: 0 }];
   const seen = new Set<string>();

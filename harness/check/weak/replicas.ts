@@ -1,6 +1,5 @@
 /** Sets, counters and registers whose replicas may lag: Jepsen's set-full and counter, and convergence. */
 
-import { groupBy } from "../../text/group-by.ts";
 import { Anomalies, type ConsistencyResult, show } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { fingerprint } from "../search/fingerprint.ts";
@@ -16,7 +15,7 @@ export function knownElements(
   operations: readonly Placed[],
   found: Anomalies,
 ): ReadonlyMap<unknown, { by: Placed; value: unknown }> {
-  const adds = groupBy(
+  const adds = Map.groupBy(
     operations.filter((one) => isAdd(one) && one.outcome !== "fail"),
     ({ input }) => fingerprint(input.value),
   );
@@ -148,7 +147,7 @@ function addRemoveSetConverges(operations: readonly Placed[], last: readonly Pla
   setConverges(operations, last, found);
   const updates = operations.filter(({ input, outcome }) => input.f !== "read" && outcome !== "fail");
   const finals = last.map((read) => ({ read, has: new Set<unknown>(elementsOf(read).map((value) => fingerprint(value))) }));
-  for (const [name, own] of groupBy(updates, ({ input }) => fingerprint(input.value))) {
+  for (const [name, own] of Map.groupBy(updates, ({ input }) => fingerprint(input.value))) {
     const adds = own.filter(isAdd);
     const removes = own.filter(({ input }) => input.f === "remove");
     if (adds.length === 0 || removes.length === 0) continue;

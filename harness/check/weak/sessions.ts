@@ -3,7 +3,6 @@
  * process must know of. A read is wrong if it finds a value that is certainly older than one of those. Real time plays no part.
  */
 
-import { groupBy } from "../../text/group-by.ts";
 import { Anomalies, type ConsistencyResult, show } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { fingerprint } from "../search/fingerprint.ts";
@@ -62,7 +61,7 @@ export function checkSessions(history: History, guarantee: SessionGuarantee, ini
       return resultOf(guarantee, found, "a value is written twice to one key, so a read does not show which write it saw.");
     writers.set(access.writes, access);
   }
-  const sessions = groupBy(accesses, ({ operation }) => operation.process);
+  const sessions = Map.groupBy(accesses, ({ operation }) => operation.process);
   if (sessions.size * accesses.length > MAX_WORK)
     return resultOf(
       guarantee,

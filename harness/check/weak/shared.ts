@@ -1,6 +1,5 @@
 /** Shared by the checks of weaker consistency models: reads their operations, and turns anomalies into a verdict. */
 
-import { groupBy } from "../../text/group-by.ts";
 import { listWords } from "../../text/lists.ts";
 import { type Anomalies, type ConsistencyResult, show } from "../anomaly.ts";
 import type { History, Operation } from "../history.ts";
@@ -26,7 +25,7 @@ export function placed(history: History): readonly Placed[] {
 
 /** The operations of each object. */
 export const objects = (history: History): readonly (readonly Placed[])[] => [
-  ...groupBy(placed(history), ({ input }) => input.key).values(),
+  ...Map.groupBy(placed(history), ({ input }) => input.key).values(),
 ];
 
 export const isRead = ({ input, outcome }: Placed): boolean => input.f === "read" && outcome === "ok";

@@ -3,7 +3,6 @@
  * told to start. Revisions need not be consecutive. So a gap is a change that was acknowledged, or that another watch has delivered.
  */
 
-import { groupBy } from "../../text/group-by.ts";
 import { Anomalies, type ConsistencyResult, show } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { expectNames, type Placed, placed, refuse, resultOf } from "./shared.ts";
@@ -64,7 +63,7 @@ export function checkWatches(history: History, isTimeUp = false): ConsistencyRes
   checkOrigins(delivered, writes, found);
   const changes = mergeChanges([...acknowledged, ...delivered], found);
   checkRealTime(acknowledged, found);
-  const pollsByWatch = groupBy(polls, watchOf);
+  const pollsByWatch = Map.groupBy(polls, watchOf);
   for (const watch of operations.filter(({ input, outcome }) => input.f === "watch" && outcome === "ok")) {
     const own = pollsByWatch.get(watchOf(watch)) ?? [];
     const flaw = firstFlaw(watch, streamOf(own), changes) ?? (isTimeUp ? stallOf(watch, own) : undefined);
@@ -89,7 +88,7 @@ function acknowledgedChange(by: Placed): Change[] {
 }
 
 function checkOrigins(delivered: readonly Change[], writes: readonly Placed[], found: Anomalies): void {
-  const possible = groupBy(
+  const possible = Map.groupBy(
     writes.filter(({ outcome }) => outcome !== "fail"),
     ({ input }) => JSON.stringify([input.key, input.f === "put" ? input.value : null]),
   );

@@ -3,7 +3,6 @@
 import { starts } from "../../hosts/machine/restart-invariant.ts";
 import { limits } from "../../run/metrics/figures.ts";
 import { type Catalogue, jsonSchema } from "../../scenario/index.ts";
-import { groupBy } from "../../text/group-by.ts";
 import { checksOfWorkload, generalChecks } from "../check-demands.ts";
 
 /** One meaning of a name. */
@@ -33,11 +32,11 @@ interface Schema {
 /** The meanings of every name. Places in which a name means the same are merged. */
 export function meaningsByName(catalogue: Catalogue): ReadonlyMap<string, readonly Meaning[]> {
   const entries = [...checksOf(catalogue), ...keysOf(jsonSchema(catalogue), [])];
-  return new Map([...groupBy(entries, ({ name }) => name)].map(([name, ofName]) => [name, merge(ofName)]));
+  return new Map([...Map.groupBy(entries, ({ name }) => name)].map(([name, ofName]) => [name, merge(ofName)]));
 }
 
 function merge(entries: readonly Entry[]): Meaning[] {
-  return [...groupBy(entries, ({ text }) => text)].map(([text, same]) => ({
+  return [...Map.groupBy(entries, ({ text }) => text)].map(([text, same]) => ({
     kind: same[0]!.kind,
     places: same.some(({ place }) => place === undefined) ? [] : [...new Set(same.map(({ place }) => place!))],
     text,

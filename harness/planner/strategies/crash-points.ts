@@ -7,7 +7,6 @@
  */
 
 import type { NodeId } from "../../protocol.ts";
-import { groupBy } from "../../text/group-by.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { Chance } from "../common/chance.ts";
 import type { PlanContext, Strategy } from "../common/context.ts";
@@ -139,7 +138,7 @@ interface Turn<T> {
 
 /** One of each kind, then another of each. */
 function byKind<T extends { readonly kind: string }>(all: readonly T[], chance: Chance): readonly Turn<T>[] {
-  const kinds = groupBy(all, ({ kind }) => kind);
+  const kinds = Map.groupBy(all, ({ kind }) => kind);
   const rows = [...kinds.values()].map((row) => chance.shuffled(row));
   const max = Math.max(0, ...rows.map((row) => row.length));
   return Array.from({ length: max }, (_, i) =>

@@ -9,7 +9,6 @@
 import type { Params, PlannedFault } from "../../faults/fault.ts";
 import { formatLink } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
-import { groupBy } from "../../text/group-by.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { Chance } from "../common/chance.ts";
 import type { PlanContext } from "../common/context.ts";
@@ -46,7 +45,7 @@ export function rivalries(context: PlanContext, inputs: readonly Input[]): reado
   const { scenario } = context;
   const servers = new Set(scenario.servers.map(({ id }) => id));
   const withinUs = Math.max(slowestUs(scenario), ...holds(context).map((item) => item.for?.maxUs ?? 0));
-  const groups = groupBy(inputs.filter(hasSender), ({ node, handler }) => `${node}\n${handler}`);
+  const groups = Map.groupBy(inputs.filter(hasSender), ({ node, handler }) => `${node}\n${handler}`);
   return [...groups.values()].flatMap((asked) =>
     asked
       .filter(({ writes }) => writes)

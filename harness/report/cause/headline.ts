@@ -7,7 +7,6 @@ import { isOfApp } from "../../run/run.ts";
 import { describeFailedTakeover } from "../../run/servers/search-figures.ts";
 import type { NodeResponse } from "../../sim/contract/client-context.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { groupBy } from "../../text/group-by.ts";
 import { listWords } from "../../text/lists.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
@@ -154,7 +153,7 @@ function formatTimes(times: number): string {
 
 /** Describes earlier operations, merging equal phrases: `two operations "add 1" of c1 had been acknowledged`. */
 function mergeEqualPhrases(operations: readonly RecordedOperation[], phrase: Phrase): string[] {
-  const equal = groupBy(operations, (operation) => phrase(operation, "had"));
+  const equal = Map.groupBy(operations, (operation) => phrase(operation, "had"));
   return [...equal.values()].map((all) => phrase(all[0]!, "had", all.length));
 }
 

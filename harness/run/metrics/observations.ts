@@ -3,7 +3,6 @@
 import { type CountedObservation, maxObservations, type Observation, observationKey } from "../../observations/observation.ts";
 import { hashText } from "../../sim/core/chance.ts";
 import { shortened } from "../../text/data.ts";
-import { groupBy } from "../../text/group-by.ts";
 
 const maxTextLength = 1_000;
 /** Beyond so many observations, the totals are trimmed. */
@@ -48,7 +47,7 @@ export class ObservationTotals {
 
   /** Keeps the texts of each code with the lowest hashes. Every part of a campaign has kept these too, so their counts are exact. */
   private trim(): void {
-    for (const ofCode of groupBy([...this.observations.values()], ({ code }) => code).values()) {
+    for (const ofCode of Map.groupBy([...this.observations.values()], ({ code }) => code).values()) {
       ofCode.sort((a, b) => hashText(a.text) - hashText(b.text) || byKey(a, b));
       for (const one of ofCode.slice(maxObservations)) this.observations.delete(observationKey(one));
     }

@@ -1,7 +1,6 @@
 /** Compares the abilities that the servers have with the description of the healthy system. */
 
 import { type Ability, describeGroup, type GroupHealth, type Healthy, shortfallsOf } from "../../../sim/servers/health.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { running } from "./abilities.ts";
 import type { WatchedServer } from "./servers.ts";
 
@@ -38,7 +37,7 @@ export function findShortfalls(
 /** The servers by the key of their group. A role that is not described is a group of its own. */
 export function groupsOf(healthy: Healthy | undefined, servers: readonly WatchedServer[]): Map<string, WatchedServer[]> {
   const described = Object.entries(healthy?.groups ?? {});
-  return groupBy(servers, ({ role }) => described.find(([, { roles }]) => roles.includes(role))?.[0] ?? role);
+  return Map.groupBy(servers, ({ role }) => described.find(([, { roles }]) => roles.includes(role))?.[0] ?? role);
 }
 
 function requirementsOf(

@@ -2,7 +2,6 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import { findCycle, type GoroutineGroup, type WaitingGoroutines } from "../../../sim/servers/goroutines.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { FUTEX_PRIVATE_FLAG, FUTEX_WAIT, FUTEX_WAITERS } from "../../syscalls/abi/process.ts";
 import { FailedCalls } from "../../syscalls/exits/failed-calls.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
@@ -69,7 +68,7 @@ export function waitingThreads({ threads, kernel }: ProcessTable, isForStory: bo
     ...cycle.map((thread) => describe(thread, holders)),
     ...others.map((thread) => describe(thread, holders)).sort((a, b) => a.rank - b.rank),
   ];
-  const byPlace = groupBy(waiters, ({ thread, waits, stack, rank }) =>
+  const byPlace = Map.groupBy(waiters, ({ thread, waits, stack, rank }) =>
     JSON.stringify(cycle.includes(thread) ? thread.tid : [waits, stack, rank, holders.get(thread)?.[0]?.tid]),
   );
   const shown = [...byPlace.values()].slice(0, Math.max(maxGroups, cycle.length));

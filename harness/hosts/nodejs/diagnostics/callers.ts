@@ -4,7 +4,6 @@
  */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { callerMark } from "../places.ts";
 
 const fileOf = (line: string): string => line.slice(0, line.lastIndexOf(":"));
@@ -25,7 +24,7 @@ function chooseCaller(stack: readonly string[], ways: readonly (readonly string[
 /** Leaves a single `caller` in the facts of tabs and in the segments that begin requests, and none unless the line is in a helper. */
 export function withCallers(trace: readonly TraceRecord[]): TraceRecord[] {
   const distinct = new Map(trace.map(stackOf).flatMap((stack) => (stack === undefined ? [] : [[stack.join(), stack] as const])));
-  const ways = groupBy([...distinct.values()], ([line]) => line!);
+  const ways = Map.groupBy([...distinct.values()], ([line]) => line!);
   return trace.map((record) => {
     const stack = stackOf(record);
     if (stack === undefined) return record;

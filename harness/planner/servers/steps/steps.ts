@@ -9,7 +9,6 @@ import type { NodeId } from "../../../protocol.ts";
 import { effectKind, momentOf, type Observer } from "../../../sim/index.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
 import { type EffectRoutes, type EffectSource, effectOf } from "../../../sim/servers/stubs.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { mapTexts } from "../../../text/masked-values.ts";
 import { routeOf, withoutPathTokens } from "../../../text/route.ts";
 import { type CommitMoment, Commits } from "./commits.ts";
@@ -89,11 +88,11 @@ export class StepFinder {
   steps(fromUs: number, untilUs: number, leadUs: number): Step[] {
     const keyOf = ({ kind, name, peer }: Occurrence): string => `${kind} ${peer} ${name}`;
     const later = this.occurrences.filter(({ atUs }) => atUs >= fromUs);
-    return [...groupBy(later, keyOf).values()].map((all) => {
+    return [...Map.groupBy(later, keyOf).values()].map((all) => {
       const { kind, name, peer, atUs } = all[0]!;
       const own = all.filter((one) => one.atUs <= Math.max(untilUs, atUs));
       const request = commonRequest(all);
-      const workers = [...groupBy(own, ({ worker }) => worker)].map(([node, { length }]) => [node, length] as const);
+      const workers = [...Map.groupBy(own, ({ worker }) => worker)].map(([node, { length }]) => [node, length] as const);
       const times = { firstUs: atUs - leadUs, lastUs: own.at(-1)!.atUs - leadUs };
       return { kind, name: kind === "request" ? `${request} to ${peer}` : name, workers, peer, request, ...times };
     });

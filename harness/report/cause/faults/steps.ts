@@ -4,7 +4,6 @@ import type { TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
 import type { acceptanceFacts } from "../../../sim/model/membership.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { meanwhileText } from "../../servers/cause/delays.ts";
 import { occasionText } from "../../servers/cause/occasion.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
@@ -139,7 +138,7 @@ function beginStep(
   const lasted = durationUs < minDurationUs ? "" : `, for ${formatRoughDuration(durationUs)}`;
   const others = fault.atNodes.length - shownAtNodes;
   const did = [
-    ...[...groupBy(fault.messages, verbOf)].map(([verb, sends]) => `${verb} ${describeSends(sends)}`),
+    ...[...Map.groupBy(fault.messages, verbOf)].map(([verb, sends]) => `${verb} ${describeSends(sends)}`),
     ...describeInputs(fault),
     ...(others === 0 ? [] : [`has ${count(others, "more effect")} than those shown`]),
   ];
@@ -177,7 +176,7 @@ export function verbOf({ fate, meant, again }: RecordOf<"send">): string {
 function describeSends(sends: readonly RecordOf<"send">[]): string {
   const [first] = sends as readonly [RecordOf<"send">];
   if (sends.length === 1) return `${messageName(first)} from ${first.node} to ${first.to}`;
-  const names = [...groupBy(sends, messageName)].sort(([, a], [, b]) => a.length - b.length).map(([name]) => name);
+  const names = [...Map.groupBy(sends, messageName)].sort(([, a], [, b]) => a.length - b.length).map(([name]) => name);
   const listed = names.length > max.names ? [...names.slice(0, max.names), "..."] : names;
   return `${count(sends.length, first.tcp === undefined ? "message" : "segment")} (${listed.join(", ")})`;
 }

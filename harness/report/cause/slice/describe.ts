@@ -3,7 +3,6 @@
 import type { TracedRun } from "../../../run/run.ts";
 import type { StaleWrite } from "../../../sim/index.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { causesIn } from "../../failure/story-lines.ts";
 import {
   dropText,
@@ -137,7 +136,7 @@ export function describerOf(run: TracedRun, operations: OperationWords, chooseCh
     return drop === undefined ? fateText(withoutFaultIds(run, send)) : `is lost: ${dropText(drop)}`;
   };
 
-  const disturbed = groupBy(
+  const disturbed = Map.groupBy(
     trace.filter((one) => one.kind === "send").filter((send) => send.fate !== "sent" || drops.has(send.n)),
     messageName,
   );
@@ -147,7 +146,7 @@ export function describerOf(run: TracedRun, operations: OperationWords, chooseCh
   /** Disturbed messages come first. With `onlyNotable`, only those are shown of which few were disturbed; a fault's own step counts the others. */
   const sendsOf = (effects: readonly TraceRecord[], onlyNotable: boolean): string[] => {
     const sends = effects.filter((one) => one.kind === "send").filter((send) => !onlyNotable || isNotable(send));
-    return [...groupBy(sends, (send) => `${messageName(send)} ${fateOf(send)}`).values()]
+    return [...Map.groupBy(sends, (send) => `${messageName(send)} ${fateOf(send)}`).values()]
       .sort((a, b) => Number(fateOf(a[0]!) === "") - Number(fateOf(b[0]!) === ""))
       .slice(0, max.sends)
       .map((alike) => {
@@ -163,7 +162,7 @@ export function describerOf(run: TracedRun, operations: OperationWords, chooseCh
 
   const mayHaveActed = hiddenActsIn(run);
 
-  const factCounts = groupBy(
+  const factCounts = Map.groupBy(
     trace.filter((one) => one.kind === "fact"),
     ({ name }) => name,
   );

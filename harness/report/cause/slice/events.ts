@@ -5,7 +5,6 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { NodeState, TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { startedRecord } from "../../../text/started-record.ts";
 import { isBookkeeping, messageName } from "../../words/messages.ts";
 import { formatData } from "../../words/text.ts";
@@ -192,7 +191,7 @@ export function eventsOf(run: TracedRun, correct?: TracedRun): Events {
     event.pattern = patternOf(event, trace);
     for (const value of collectValues(event)) (holders.get(value) ?? holders.set(value, []).get(value)!).push(event);
   }
-  return { all, of: (n) => byRecord[n], writers, holders, clients, byPattern: groupBy(all, ({ pattern }) => pattern) };
+  return { all, of: (n) => byRecord[n], writers, holders, clients, byPattern: Map.groupBy(all, ({ pattern }) => pattern) };
 }
 
 /** Returns a function that is called with the records in order. */

@@ -3,7 +3,6 @@
 import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { messageName } from "../../words/messages.ts";
 import { damagedWrites, endOfStop } from "../faults/crash.ts";
 import { effectsOfFaults } from "../faults/effects.ts";
@@ -185,9 +184,9 @@ export function startsOfFaults({ trace }: TracedRun, events: Events): Link[] {
     ({ n }) => events.of(n) !== undefined,
   );
   const kindOf = (send: TraceRecord): string => ("channel" in send ? messageName(send) : "");
-  const byNode = groupBy(events.all, ({ record }) => record.node);
+  const byNode = Map.groupBy(events.all, ({ record }) => record.node);
   return [
-    ...[...groupBy(sends, kindOf).values()].flatMap((alike) =>
+    ...[...Map.groupBy(sends, kindOf).values()].flatMap((alike) =>
       alike.flatMap((send): Link[] => {
         const sender = events.of(send.n)!;
         const share = relevance.message * rarity(alike.length) * rarity(sends.length / 4);
@@ -221,5 +220,5 @@ export function startsOfFaults({ trace }: TracedRun, events: Events): Link[] {
 }
 
 function firstOfEachPattern(events: readonly Event[]): Event[] {
-  return [...groupBy(events, ({ pattern }) => pattern).values()].map(([first]) => first!);
+  return [...Map.groupBy(events, ({ pattern }) => pattern).values()].map(([first]) => first!);
 }

@@ -2,7 +2,6 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { isBookkeeping, messageName } from "../../words/messages.ts";
 import { repeatsMessage } from "../repeated-logs.ts";
@@ -40,9 +39,11 @@ export function activityOf(run: TracedRun, showsState: boolean): Activity {
     (record) => record.atUs <= endUs && !("channel" in record && isBookkeeping(record)) && !repeatsMessage(run.trace, record),
   );
   const clients = new Set(run.history.map(({ client }) => client));
-  const effects = groupBy(records, ({ kind, cause }) => (kind === "deliver" || kind === "timer" || kind === "drop" ? 0 : cause));
+  const effects = Map.groupBy(records, ({ kind, cause }) =>
+    kind === "deliver" || kind === "timer" || kind === "drop" ? 0 : cause,
+  );
   const changes = showsState ? fieldChanges(run).filter(({ node, atUs }) => !clients.has(node) && atUs <= endUs) : [];
-  const byEvent = groupBy(changes, ({ n }) => n);
+  const byEvent = Map.groupBy(changes, ({ n }) => n);
   const responses = matchResponses(records, run.trace, clients);
   const responseRecords = new Set([...responses.values()].map(({ n }) => n));
   const down = new Set<string>();

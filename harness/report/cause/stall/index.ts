@@ -2,7 +2,6 @@
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { sinceHeal } from "../../servers/cause/since-heal.ts";
 import { ms } from "../../words/text.ts";
 import { lastingFaults } from "../lasting-faults.ts";
@@ -88,5 +87,7 @@ function peersOf({ records }: Activity, node: string | undefined): string[] {
 function repeatLines(repeats: readonly Repeat[]): string[] {
   const keyOf = ({ sends, responses }: Repeat): string =>
     [sends[0]!.node, sends.length, describeMessages(sends), responses.length > 0 && describeMessages(responses)].join(" ");
-  return [...groupBy(repeats, keyOf).values()].slice(0, max.repeats).map(([first, ...others]) => describeRepeat(first!, others));
+  return [...Map.groupBy(repeats, keyOf).values()]
+    .slice(0, max.repeats)
+    .map(([first, ...others]) => describeRepeat(first!, others));
 }

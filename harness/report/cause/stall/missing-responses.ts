@@ -1,6 +1,5 @@
 /** Finds the messages that a node has ignored or left without a response, up to the end of the run. */
 
-import { groupBy } from "../../../text/group-by.ts";
 import { messageName } from "../../words/messages.ts";
 import { ms } from "../../words/text.ts";
 import { isSignificant } from "../state-changes.ts";
@@ -25,13 +24,13 @@ export function findMissingResponses(activity: Activity): ReadonlyMap<string, re
     (record): record is Delivery =>
       record.kind === "deliver" && !clients.has(record.node) && record.from !== record.node && (record.tcp ?? "data") === "data",
   );
-  const answered = groupBy(
+  const answered = Map.groupBy(
     deliveries.filter((delivery) => responseTo(delivery) !== undefined),
     messageName,
   );
   const lastChange = new Map(changes.filter((one) => one.atUs < calmUs && isSignificant(one)).map(({ node, n }) => [node, n]));
   const hasEffect = ({ n }: Delivery): boolean => changesOf(n).length > 0 || effectsOf(n).some(({ kind }) => kind !== "log");
-  const series = groupBy(deliveries, (one) => `${one.node} ${clients.has(one.from) ? "" : one.from} ${messageName(one)}`);
+  const series = Map.groupBy(deliveries, (one) => `${one.node} ${clients.has(one.from) ? "" : one.from} ${messageName(one)}`);
   const found = [...series.values()].flatMap((all): MessagesWithoutResponse[] => {
     const trailing = all.slice(all.findLastIndex((delivery) => responseTo(delivery) !== undefined) + 1);
     // Before its last change of role, the node may have had other reasons not to respond.
@@ -53,7 +52,7 @@ export function findMissingResponses(activity: Activity): ReadonlyMap<string, re
   });
   const weight = ({ precedent }: MessagesWithoutResponse): number => Number(precedent !== undefined);
   found.sort((a, b) => weight(b) - weight(a) || b.deliveries.length - a.deliveries.length);
-  return groupBy(found, ({ deliveries: [first] }) => first!.node);
+  return Map.groupBy(found, ({ deliveries: [first] }) => first!.node);
 }
 
 /** "ignored Copy {n: 2} from n1 6 times since 2366.000 ms; it last responded to another Copy at 410.000 ms, with Copied" */

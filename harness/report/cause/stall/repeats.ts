@@ -1,7 +1,6 @@
 /** Finds the exchanges of messages that go on until the end of a run, although they lead to no progress. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import type { Activity, Send } from "./activity.ts";
 import { describeMessages, kindOfMessage, times } from "./messages.ts";
 
@@ -25,7 +24,7 @@ export function findRepeats(activity: Activity, suspect?: string): Repeat[] {
   const { records, calmUs, endUs, clients, run, changes, responseTo, effectsOf, changesOf } = activity;
   const calm = records.filter(({ atUs }) => atUs >= calmUs);
   const sends = calm.filter((record): record is Send => record.kind === "send" && record.tcp !== "accept");
-  const arrivals = groupBy(
+  const arrivals = Map.groupBy(
     calm.filter((record) => record.kind === "deliver"),
     ({ cause }) => cause,
   );
@@ -34,7 +33,7 @@ export function findRepeats(activity: Activity, suspect?: string): Repeat[] {
     const handled = run.trace[cause - 1];
     if (handled?.kind === "deliver" && !clients.has(node)) chainLengths.set(n, (chainLengths.get(handled.cause) ?? 0) + 1);
   }
-  const series = [...groupBy(sends, (send) => `${send.node} ${send.to} ${kindOfMessage(send)}`).values()];
+  const series = [...Map.groupBy(sends, (send) => `${send.node} ${send.to} ${kindOfMessage(send)}`).values()];
   const repeats = series
     .filter((all) => all.length >= minRepeats && lastsUntil(all, endUs))
     .map((all): Repeat => {

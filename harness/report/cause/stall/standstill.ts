@@ -1,6 +1,5 @@
 /** Describes a node as the stall left it: its state, what it does not respond to, and what it no longer sends or receives. */
 
-import { groupBy } from "../../../text/group-by.ts";
 import { isTimeoutNote } from "../../words/events.ts";
 import { formatData, ms, visible } from "../../words/text.ts";
 import type { Activity, Send } from "./activity.ts";
@@ -52,7 +51,7 @@ function quietLinks({ records, clients, down, calmUs, endUs }: Activity, node: s
       (record.node === node || record.to === node) &&
       [record.node, record.to].every((end) => !clients.has(end) && !down.has(end)),
   );
-  const lastSends = [...groupBy(sends, (send) => `${send.node} ${send.to}`).values()].map((all) => all.at(-1)!);
+  const lastSends = [...Map.groupBy(sends, (send) => `${send.node} ${send.to}`).values()].map((all) => all.at(-1)!);
   const isQuiet = ({ atUs }: Send): boolean => atUs < (calmUs + endUs) / 2;
   // While one peer still talks to the node, it is normal that the others do not.
   return [lastSends.filter(({ to }) => to === node), lastSends.filter(({ to }) => to !== node)]
@@ -79,7 +78,7 @@ function repeatedLines(activity: Activity, node: string): string[] {
   const logs = activity.records
     .filter((record) => record.kind === "log")
     .filter((record) => record.node === node && !isTimeoutNote(record));
-  return [...groupBy(logs, ({ message }) => shapeOf(String(message))).values()]
+  return [...Map.groupBy(logs, ({ message }) => shapeOf(String(message))).values()]
     .filter((all) => isOngoing(activity, all))
     .slice(-max.logLines)
     .map((all) => `keeps logging "${logText(all.at(-1)!)}", ${times(all.length)} since ${ms(all[0]!.atUs)} ms`);
@@ -87,7 +86,7 @@ function repeatedLines(activity: Activity, node: string): string[] {
 
 function ongoingChanges(activity: Activity, node: string): string[] {
   const calm = activity.changes.filter((change) => change.node === node && change.atUs >= activity.calmUs);
-  const ongoing = [...groupBy(calm, ({ field }) => field)]
+  const ongoing = [...Map.groupBy(calm, ({ field }) => field)]
     .filter(([, all]) => isOngoing(activity, all))
     .slice(0, max.ongoing)
     .map(([field, all]) => {

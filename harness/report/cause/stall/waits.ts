@@ -1,7 +1,6 @@
 /** Describes where the async handlers of a node still wait at the end of a run, and which of them an uncaught timeout has ended. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { type RecordOf, shortSite } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { ms, visible } from "../../words/text.ts";
@@ -31,7 +30,7 @@ function findWaiting({ records, calmUs, endUs }: Activity): Waiting[] {
     records.flatMap((one) => (one.kind === "send" && one.channel === "answer" ? Object(one.message).request : [])),
   );
   const waits = records.flatMap((record) => (record.task?.unfinished === undefined ? [] : { record, ...record.task.unfinished }));
-  const groups = groupBy(
+  const groups = Map.groupBy(
     waits.filter(({ record }) => !responded.has(requestIdOf(record))).sort((a, b) => a.sinceUs - b.sinceUs),
     ({ record, sites }) => `${record.node} ${sites.join()}`,
   );
@@ -75,7 +74,7 @@ export function waitLines(activity: Activity, node: string): string[] {
       .filter((waiting) => waiting.node === node)
       .slice(0, max.places)
       .map(describeWaiting),
-    ...[...groupBy(uncaught, ({ site }) => site).values()].slice(-max.uncaught).map((all) => {
+    ...[...Map.groupBy(uncaught, ({ site }) => site).values()].slice(-max.uncaught).map((all) => {
       const { message, site, atUs } = all.at(-1)!;
       const when = all.length === 1 ? "at" : `${times(all.length)}, last at`;
       return `${visible(message)} (${site === undefined ? "" : `${shortSite(site)}, `}${when} ${ms(atUs)} ms)`;

@@ -14,7 +14,6 @@
  */
 
 import { isRecord } from "../../../text/data.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { messageName } from "../../words/messages.ts";
 import { asJson, type Carrier } from "./carriers.ts";
 import { tokenPattern, type Value } from "./match.ts";
@@ -69,7 +68,7 @@ function findInMessages(carriers: readonly Carrier[], having: ReadonlySet<Carrie
   });
   const highest = scored.reduce<number>((best, one) => Math.max(best, one.score), score.min);
   const best = scored.filter((one) => one.score === highest);
-  const reads = [...groupBy(best, ({ response }) => response.node).values()].map(([first]) => first!);
+  const reads = [...Map.groupBy(best, ({ response }) => response.node).values()].map(([first]) => first!);
   const earliest = reads.map((read) => scored.find(({ request }) => isSameKindOfRequest(request, read.request))!);
   return [...new Set([...reads, ...earliest])];
 }

@@ -10,7 +10,6 @@
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { type Carrier, carriersOf } from "./carriers.ts";
 import { type EmptyRead, findEmptyReads } from "./empty-reads.ts";
 import { findMatches, type Matches, submittedBy, type Value } from "./match.ts";
@@ -99,7 +98,7 @@ function sightingsOf(carriers: readonly Carrier[], having: Matches["having"]): S
 
 /** The first of each group, in order. */
 const firstOfEach = (sightings: readonly Sighting[], keyOf: (one: Sighting) => string): Sighting[] =>
-  [...groupBy(sightings, keyOf).values()].map(([first]) => first!);
+  [...Map.groupBy(sightings, keyOf).values()].map(([first]) => first!);
 
 export const isMessage = ({ carrier }: Sighting): boolean => carrier.kind === "message";
 

@@ -1,7 +1,6 @@
 /** Words the trail of a value: its steps, and the sentences on where it ends. */
 
 import { isRecord } from "../../../text/data.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { listWords } from "../../../text/lists.ts";
 import { count, cut, formatData, ms, visible } from "../../words/text.ts";
 import { createdAs } from "../faults/crash.ts";
@@ -127,7 +126,7 @@ function hiddenSentence({ carriers, having, addition, removal }: Trail): string 
   const hidden = carriers.filter((one) => one.isOpaque && one.kind !== "state" && one.record.atUs >= sinceUs && !having.has(one));
   if (hidden.length === 0) return undefined;
   const other = having.size === 0 ? "" : "other ";
-  const kinds = groupBy(hidden, ({ kind }) => (kind === "write" || kind === "abort" ? "write" : "message"));
+  const kinds = Map.groupBy(hidden, ({ kind }) => (kind === "write" || kind === "abort" ? "write" : "message"));
   const counts = listWords([...kinds].map(([kind, all]) => count(all.length, `${other}${kind}`)));
   return `It could not be seen in ${counts} since its ${removal ? "removal" : "addition"}, which ${hidden.length === 1 ? "is" : "are"} binary or cut off.`;
 }
@@ -141,7 +140,7 @@ function endingOf(trail: Trail, last: Sighting, hasHidden: boolean): string[] {
   if (fate === "revived" && back !== undefined)
     return [`${item} came back into the state of ${back.node} at ${ms(back.record.atUs)} ms.`];
   const received = sightings.filter(({ how, carrier }) => how === "in" && !carrier.isRefused);
-  const seconds = new Set([...groupBy(received, ({ node }) => node).values()].map((own) => own[1]));
+  const seconds = new Set([...Map.groupBy(received, ({ node }) => node).values()].map((own) => own[1]));
   const twice = received.find((one) => seconds.has(one));
   if (fate === "repeated" && twice !== undefined)
     return [`${twice.node} received ${item} a second time at ${ms(twice.record.atUs)} ms, from ${twice.carrier.node}.`];

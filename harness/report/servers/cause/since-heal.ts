@@ -2,7 +2,6 @@
 
 import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import type { Activity } from "../../cause/stall/activity.ts";
 import { times } from "../../cause/stall/messages.ts";
 import { hasFlood } from "../../words/floods.ts";
@@ -53,7 +52,7 @@ function serverStates(
   };
   const services = servicesIn(run.trace);
   const own = [...servers].filter((server) => !services.has(server));
-  return [...groupBy(own, stateOf)].map(([state, nodes]) => `${listOf(nodes)}: ${state}`);
+  return [...Map.groupBy(own, stateOf)].map(([state, nodes]) => `${listOf(nodes)}: ${state}`);
 }
 
 interface Problem {
@@ -65,8 +64,8 @@ interface Problem {
 
 /** The most frequent first. `file` has those that are left out. */
 function errorLines(problems: readonly Problem[], verb: string, maxLines: number, file: string): string[] {
-  const byText = groupBy(problems, ({ text }) => text);
-  const distinct = byText.size <= maxLines ? byText : groupBy(problems, ({ pattern }) => pattern);
+  const byText = Map.groupBy(problems, ({ text }) => text);
+  const distinct = byText.size <= maxLines ? byText : Map.groupBy(problems, ({ pattern }) => pattern);
   const groups = [...distinct.values()].sort((a, b) => b.length - a.length);
   const lines = groups.slice(0, maxLines).map((same) => {
     const { text } = same[0]!;
@@ -108,11 +107,11 @@ export function sinceHeal(activity: Activity, suspect: string | undefined): Sinc
   if (heal === undefined) return undefined;
   const operations = run.history.filter((operation) => endOf(operation) >= heal.atUs);
   const successes = operations.filter(({ outcome }) => outcome === "ok");
-  const served = groupBy(successes, (operation) => responseTo(run, operation)?.node);
+  const served = Map.groupBy(successes, (operation) => responseTo(run, operation)?.node);
   const { operations: last } = evidenceOf(run.violation!, run);
   const waiting = new Set(last.map(({ client }) => client));
   const successful = new Set(successes.map(({ client }) => client));
-  const groups = groupBy(operations, ({ client }) => `${waiting.has(client)} ${successful.has(client)}`);
+  const groups = Map.groupBy(operations, ({ client }) => `${waiting.has(client)} ${successful.has(client)}`);
   const others = (served.get(suspect ?? "") ?? []).filter(({ client }) => !waiting.has(client));
   const isDeaf = others.length > 0 && [...waiting].every((client) => ignoresData(run, operations, client, suspect!));
   const advice = `the cause may be in the client library of ${listOf([...waiting])}, which got data and yet timed out`;

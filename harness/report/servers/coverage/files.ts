@@ -2,7 +2,6 @@
 
 import type { Campaign } from "../../../campaign/campaign.ts";
 import type { CoveredFile } from "../../../campaign/servers/coverage.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { fullName } from "../../../worlds/scenario.ts";
 import type { Setting } from "../../reporter.ts";
 import { folderName } from "../../words/names.ts";
@@ -88,7 +87,7 @@ export function coveragePage({ scenario, runs, codeCoverage = [] }: Campaign, se
     const share = shareOf(own);
     return `<details><summary>${escaped(name)}: ${shareText(share)} of ${share.statements}</summary>\n${contents}</details>`;
   };
-  const packages = [...groupBy(files, packageOf)].map(([name, own]) => {
+  const packages = [...Map.groupBy(files, packageOf)].map(([name, own]) => {
     const sources = own.map((file) =>
       fold(
         file.name.slice(name.length + 1),

@@ -1,7 +1,6 @@
 /** Finds the statements and commands that keep failing after the faults. A queue library often swallows their errors, so no log has them. */
 
 import type { TracedRun } from "../../../run/run.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import type { RecordOf } from "../../words/events.ts";
 
 const minFailures = 3;
@@ -25,7 +24,7 @@ export function failingStatements({ trace, violation }: Pick<TracedRun, "trace" 
   const failed = trace.flatMap((record) =>
     record.kind === "statement" && record.error !== undefined && healUs <= record.atUs && record.atUs <= endUs ? record : [],
   );
-  return [...groupBy(failed, keyOf).values()]
+  return [...Map.groupBy(failed, keyOf).values()]
     .map((all) => ({ last: all.at(-1)!, sinceUs: all[0]!.atUs, times: all.length }))
     .filter(({ last, times }) => times >= minFailures && last.atUs >= (healUs + endUs) / 2)
     .sort((a, b) => b.times - a.times);

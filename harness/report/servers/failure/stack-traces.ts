@@ -2,7 +2,6 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { cut, visible } from "../../words/text.ts";
 import { containerOf, isOfPlatform } from "../words/containers.ts";
 
@@ -83,7 +82,7 @@ export function stackTracesOf({ trace, story, violation }: TracedRun, first: rea
   const records = trace.filter(
     (record) => record.atUs <= violation.atUs && ["log", "fact", "crash"].includes(record.kind) && !isOfPlatform(record),
   );
-  const byNode = groupBy(records, ({ node }) => node);
+  const byNode = Map.groupBy(records, ({ node }) => node);
   const found = [...new Set([...first, ...byNode.keys()])].flatMap((node) => {
     const own = byNode.get(node) ?? [];
     // The lines of one container may fall between those of another.

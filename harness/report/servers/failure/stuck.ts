@@ -3,7 +3,6 @@
 import type { TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { type RecordOf, shortSite } from "../../words/events.ts";
 import { count, cut, ms, visible } from "../../words/text.ts";
 import { connectionOf } from "../cause/apps/owners.ts";
@@ -49,7 +48,7 @@ export function connectionStates(run: TracedRun): ReadonlyMap<string, Connection
   for (const record of trace) if (record.atUs <= violation!.atUs && !clients.has(record.node)) follow(links, record);
   const states = new Map<string, ConnectionState>();
   const failing = failingStatements(run).filter(({ last }) => !clients.has(last.from));
-  for (const [node, own] of groupBy(failing, ({ last }) => last.from))
+  for (const [node, own] of Map.groupBy(failing, ({ last }) => last.from))
     states.set(node, { lines: own.slice(0, maxStatements).map(describeFailing), isSuspect: true });
   const targetOf = ({ attempt }: Link): string => `${attempt.node} ${attempt.to}`;
   for (const target of new Set([...links.values()].map(targetOf))) {

@@ -1,7 +1,6 @@
 /** Quotes what a wrong replica or the nodes of a failed invariant printed last, apart from their routine output. An error that a library only logs is often the cause. */
 
 import type { TracedRun } from "../../../run/run.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import { namedNodes } from "../../cause/relevance.ts";
 import { repeatsMessage } from "../../cause/repeated-logs.ts";
 import type { RecordOf } from "../../words/events.ts";
@@ -50,7 +49,7 @@ export function linesOfWrongReplica(run: TracedRun): string[] {
   const items = new Set(run.history.map(({ input }) => input["item"]));
   const withoutItems: PatternOf = (line) => patternOf(line).replace(/\w+/g, (word) => (items.has(word) ? "#" : word));
   const lines = printedLines(run);
-  const printers = groupBy(lines, withoutItems);
+  const printers = Map.groupBy(lines, withoutItems);
   const isShared = (pattern: string): boolean => printers.get(pattern)!.some((line, _, [first]) => line.node !== first!.node);
   return quote(replicas, lines, new Set([...routinePatterns(run, lines, withoutItems)].filter(isShared)), withoutItems);
 }

@@ -6,7 +6,6 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { RoleLog } from "../../../sim/servers/roles.ts";
 import type { ServerState, StateChange } from "../../../sim/servers/server-states.ts";
-import { groupBy } from "../../../text/group-by.ts";
 import type { NodePeriod, PageCluster } from "../../html/model.ts";
 import type { Words } from "../../reporter.ts";
 import { operationWords } from "../../words/operations.ts";
@@ -47,7 +46,7 @@ function downPeriods({ trace, states, serverStates }: TracedRun, node: string, e
 
 /** Several may overlap, as when a deposed primary does not know it yet. One that stops responding leads only from when it says so again. */
 function reportedLeaders({ changes }: RoleLog, endUs: number): NodePeriod[] {
-  const periods = [...groupBy(changes, ({ node }) => node).values()].flatMap((own) =>
+  const periods = [...Map.groupBy(changes, ({ node }) => node).values()].flatMap((own) =>
     own.flatMap(({ node, role, atUs }, i) => {
       if (role !== "primary" || own[i - 1]?.role === "primary") return [];
       const end = own.slice(i).find((later) => later.role !== "primary");

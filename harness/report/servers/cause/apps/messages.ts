@@ -6,7 +6,6 @@
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import type { PageEvent } from "../../../../sim/model/pages.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { type Carrier, carriersOf } from "../../../cause/trail/carriers.ts";
 import { lastSighting, type Sighting, sinceRemoval, type Trail, trailOf } from "../../../cause/trail/index.ts";
@@ -77,7 +76,7 @@ function messagesAround(trail: Trail, shown: readonly Sighting[]): Carrier[] {
   );
   const later = hasLeft ? [] : messages.filter(({ node, record }) => node === device && record.atUs >= edit.invokedAtUs);
   const soon = later.filter(({ record }) => record.atUs - later[0]!.record.atUs <= nearUs);
-  const next = [...groupBy(soon, (one) => messageText(one).replace(/\d+/g, "#")).values()].map(([first]) => first!);
+  const next = [...Map.groupBy(soon, (one) => messageText(one).replace(/\d+/g, "#")).values()].map(([first]) => first!);
   return [...responses, ...lost.slice(0, max.lost), ...next.slice(0, max.next)];
 }
 

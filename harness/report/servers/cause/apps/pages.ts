@@ -6,7 +6,6 @@
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import type { PageEvent, PageFact } from "../../../../sim/model/pages.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import { listWords } from "../../../../text/lists.ts";
 import { endOfStop } from "../../../cause/faults/crash.ts";
 import type { CauseStep } from "../../../cause/step.ts";
@@ -74,7 +73,7 @@ function rankFacts(
   shown: readonly TraceRecord[],
   operations: readonly RecordedOperation[],
 ): TabFact[] {
-  const times = groupBy(named(facts, "storage-commit"), ({ page }) => page.text.replace(/\d+/g, "#"));
+  const times = Map.groupBy(named(facts, "storage-commit"), ({ page }) => page.text.replace(/\d+/g, "#"));
   const allCommits = named(facts, "storage-commit");
   const item = violation!.data?.["item"];
   const ofItem = typeof item === "string" ? facts.filter(({ page }) => page.text.includes(item)) : [];
@@ -197,7 +196,7 @@ export function profilesSentence({ trace }: TracedRun, steps: readonly CauseStep
   const acting = new Set(steps.map(({ who }) => who));
   const profiles = new Map(trace.filter(isTabFact).map(({ node, page }) => [node, page.profile]));
   const tabs = [...profiles.keys()].filter((tab) => acting.has(tab)).sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
-  const shared = [...groupBy(tabs, (tab) => profiles.get(tab)!)].filter(([, own]) => own.length > 1);
+  const shared = [...Map.groupBy(tabs, (tab) => profiles.get(tab)!)].filter(([, own]) => own.length > 1);
   if (shared.length === 0) return undefined;
   return shared.map(([profile, own]) => `${listWords(own)} are tabs of ${profile}.`).join(" ");
 }

@@ -1,7 +1,6 @@
 /** Finds the two operations of a run that raced, so that reports can draw them side by side. */
 
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import type { Act } from "./acts.ts";
 
 /** In a longer history a race that the finding does not name may be one of many. */
@@ -14,7 +13,7 @@ export function findRace(
   named: ReadonlySet<string | undefined>,
 ): readonly [RecordedOperation, RecordedOperation] | undefined {
   const isShort = plan.operations.length <= fewOperations;
-  const work = groupBy(
+  const work = Map.groupBy(
     acts.filter(({ kind, isRoutine }) => kind !== "answer" && !isRoutine),
     ({ owner }) => owner,
   );

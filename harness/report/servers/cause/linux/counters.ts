@@ -1,7 +1,6 @@
 /** Finds the numbers in a server's log that had grown before a crash and are lower after it, such as a term that was not stored. */
 
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import { numbersIn } from "./focus.ts";
 
 interface PrintedLine {
@@ -31,10 +30,10 @@ export function decreasedCounters<Line extends PrintedLine>(
   const decreased = new Map<Line, number>();
   if (crashes.length === 0) return decreased;
   const counted = [...byPattern].filter(([first]) => numberOf(first!) !== undefined);
-  for (const same of counted.flatMap((lines) => [...groupBy(lines, ({ record }) => record.node).values()])) {
+  for (const same of counted.flatMap((lines) => [...Map.groupBy(lines, ({ record }) => record.node).values()])) {
     const ownCrashes = crashes.filter(({ node }) => node === same[0]!.record.node);
     const numbered = same.filter((line) => numberOf(line) !== undefined);
-    const byProcess = groupBy(numbered, ({ record }) => String(ownCrashes.filter(({ n }) => n < record.n).length));
+    const byProcess = Map.groupBy(numbered, ({ record }) => String(ownCrashes.filter(({ n }) => n < record.n).length));
     let earlier: number[] = [];
     for (const own of byProcess.values()) {
       const values = own.map((line) => numberOf(line)!);

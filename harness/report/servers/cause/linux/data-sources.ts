@@ -3,7 +3,6 @@
  * they are not ranked as evidence, but they show how a loss came about and how it spread.
  */
 
-import { groupBy } from "../../../../text/group-by.ts";
 import type { Line } from "./log-lines.ts";
 
 const load = /\b(?:rdb|snapshot) age\b|\b(?:load|restor|recover)\w* .*\b(?:snapshot|checkpoint)\b/i;
@@ -22,7 +21,7 @@ const maxNodes = 2;
 /** The first line of each kind on each node. */
 export function dataSourceLines(lines: readonly Line[]): Line[] {
   return kinds.flatMap((isOfKind) => {
-    const byNode = groupBy(lines.filter(isOfKind), ({ record }) => record.node);
+    const byNode = Map.groupBy(lines.filter(isOfKind), ({ record }) => record.node);
     return [...byNode.values()].slice(0, maxNodes).map(([first]) => first!);
   });
 }

@@ -1,7 +1,6 @@
 /** Ranks the delays of threads and goroutines. A run has hundreds, of which the decisive one usually overlaps an operation of the finding. */
 
 import type { TracedRun } from "../../../../run/run.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import { eventWords, type OperationWords, type RecordOf, withoutImportPath } from "../../../words/events.ts";
 import { meanwhileText } from "../delays.ts";
 import { type Clue, doublings, stepAt } from "./clue.ts";
@@ -28,7 +27,7 @@ function callersText({ stack = [], operation }: Delay): string {
 /** The best delay of each fault at each line, the most telling first. `hasFewFaults`: what the node did meanwhile is worth its lines. */
 export function rankDelays(run: TracedRun, words: OperationWords, focus: Focus, hasFewFaults: boolean): DelayClue[] {
   const delays = run.trace.filter((record): record is Delay => record.kind === "delay" && record.atUs <= focus.toUs);
-  const byLine = groupBy(delays, ({ node, line }) => `${node} ${line}`);
+  const byLine = Map.groupBy(delays, ({ node, line }) => `${node} ${line}`);
   const stuckLines = new Set(
     (run.goroutines ?? []).flatMap(({ node, groups, cycle }) =>
       groups
@@ -53,7 +52,7 @@ export function rankDelays(run: TracedRun, words: OperationWords, focus: Focus, 
     return { delay, score: factors.reduce((product, factor) => product * factor), isRelevant: isStuck || nearness >= 0.2 };
   };
   const ranked = delays.map(judge).sort((a, b) => b.score - a.score);
-  return [...groupBy(ranked, ({ delay }) => `${delay.by} ${delay.node} ${delay.line}`).values()].map(([best]): DelayClue => {
+  return [...Map.groupBy(ranked, ({ delay }) => `${delay.by} ${delay.node} ${delay.line}`).values()].map(([best]): DelayClue => {
     const { delay, isRelevant } = best!;
     const { text } = eventWords({ ...delay, line: withoutImportPath(delay.line) }, words);
     const meanwhile = hasFewFaults ? meanwhileText(run.trace, delay) : "";

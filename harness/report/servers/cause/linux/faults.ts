@@ -3,7 +3,6 @@
 import type { TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { describeServerFault } from "../../../../text/fault-words.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import { durationText, endOfStop } from "../../../cause/faults/crash.ts";
 import { effectsOfFaults, type FaultEffects } from "../../../cause/faults/effects.ts";
 import { brokenPairs, describeCountedEffects, describeInputs, verbOf } from "../../../cause/faults/steps.ts";
@@ -87,7 +86,7 @@ const maxLinks = 4;
 function packetsText(sends: readonly RecordOf<"send">[]): string {
   const verbs = new Set(sends.filter(({ by }) => by!.length === 1).map(verbOf));
   const [verb = "affects"] = verbs.size === 1 ? verbs : [];
-  const links = [...groupBy(sends, ({ node, to }) => String([node, to].sort())).values()].map((own) => {
+  const links = [...Map.groupBy(sends, ({ node, to }) => String([node, to].sort())).values()].map((own) => {
     const { node, to } = own[0]!;
     return own.some((other) => other.node === to) ? [node, to].sort().join(" <-> ") : `${node} -> ${to}`;
   });
@@ -136,7 +135,9 @@ function candidatesOf(run: TracedRun, fault: FaultEffects, words: OperationWords
     record.kind !== "delay" && !(record.kind === "disk" && record.isSpared === true);
   const effects = atNodes.filter((record) => isInTime(record) && isEffect(record));
   // A full disk refuses one call after another. The first one at each place in the program stands for the rest.
-  const groups = groupBy(effects, (record) => ("isRefusal" in record ? `${record.node} ${stackText(record.stack)}` : record.n));
+  const groups = Map.groupBy(effects, (record) =>
+    "isRefusal" in record ? `${record.node} ${stackText(record.stack)}` : record.n,
+  );
   return [...groups.values()].map(([first, ...later]) => {
     const candidate = effectCandidate(run, fault, first!, words);
     if (later.length === 0) return candidate;

@@ -6,7 +6,6 @@
 import type { TracedRun } from "../../../../run/run.ts";
 import { isAmong, shareOfRuns } from "../../../../run/servers/metrics/activity.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import { restartPattern } from "../../../../text/log-lines.ts";
 import type { Section } from "../../../cause/stall/index.ts";
 import type { CauseStep } from "../../../cause/step.ts";
@@ -97,7 +96,7 @@ function stepOf({ record, level, text, fact }: Line, remark = ""): CauseStep {
 
 /** Of each declared fact, those in the time in question and the last one before it, such as the election of the leader of that time. */
 function rankFacts(lines: readonly Line[], focus: Focus): Line[] {
-  const scored = [...groupBy(lines, ({ fact }) => fact).values()].flatMap((same) => {
+  const scored = [...Map.groupBy(lines, ({ fact }) => fact).values()].flatMap((same) => {
     const before = same.findLast(({ record }) => record.atUs < focus.fromUs);
     // A deposed leader that still responds may have been elected long before.
     const ofResponder = same.findLast(({ record }) => record.node === focus.responder);
@@ -126,7 +125,7 @@ export interface RankedLogs {
 
 function groupByPattern(lines: readonly Line[]): ReadonlyMap<string, Line[]> {
   const undeclared = lines.filter(({ fact }) => fact === undefined);
-  return groupBy(undeclared, ({ pattern }) => pattern);
+  return Map.groupBy(undeclared, ({ pattern }) => pattern);
 }
 
 /** If writes were lost: the lines that say where servers got their data afterwards. */
@@ -246,7 +245,7 @@ function bestOf(
   decreased: ReadonlyMap<Line, number>,
 ): WeighedLine | undefined {
   let best: WeighedLine | undefined;
-  for (const lines of groupBy(same, ({ crash }) => crash === undefined).values()) {
+  for (const lines of Map.groupBy(same, ({ crash }) => crash === undefined).values()) {
     const ofPattern = weightOf(lines[0]!);
     for (const line of lines) {
       const isRoutine = ofPattern === undefined && (line.crash !== undefined || line.isOfFirstStart);

@@ -2,7 +2,6 @@
 
 import { isFinalRequest } from "../../../../check/final-requests.ts";
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { eventWords, type OperationWords } from "../../../words/events.ts";
 import { cut, formatData, wordsOf } from "../../../words/text.ts";
@@ -49,7 +48,7 @@ export function rankMaintenance(run: TracedRun, words: OperationWords, focus: Fo
     );
   };
   // Each further one of a kind says less.
-  const scored = [...groupBy(begun, ({ input }) => input.f).values()].flatMap((ofKind) =>
+  const scored = [...Map.groupBy(begun, ({ input }) => input.f).values()].flatMap((ofKind) =>
     ofKind
       .map((one) => ({ one, score: scoreOf(one) }))
       .sort((a, b) => b.score - a.score)
@@ -116,7 +115,7 @@ export function rankStallOperations(run: TracedRun, words: OperationWords, { mom
     ({ client, outcome, invokedAtUs }) =>
       outcome !== "ok" && onset.some((one) => one !== success && one.client === client && one.invokedAtUs <= invokedAtUs),
   );
-  const firsts = [...groupBy(failures, ({ reason = "" }) => reason.replace(/\d+/g, "")).values()].map(([first]) => first!);
+  const firsts = [...Map.groupBy(failures, ({ reason = "" }) => reason.replace(/\d+/g, "")).values()].map(([first]) => first!);
   return [
     ...(success === undefined ? [] : clueOf(run, words, success, "; the clients that wait have no later success")),
     ...firsts.flatMap((one) => clueOf(run, words, one)),
@@ -135,7 +134,7 @@ export function missingWrites(run: TracedRun, words: OperationWords, steps: read
     .slice(0, maxListed)
     .sort((a, b) => a.invokedAtUs - b.invokedAtUs);
   // Final requests that end with the same error share one step.
-  const alike = groupBy(writes, ({ id, client, input, outcome, reason }) =>
+  const alike = Map.groupBy(writes, ({ id, client, input, outcome, reason }) =>
     outcome !== "ok" && isFinalRequest({ id }) ? JSON.stringify([client, input.f, input["key"], outcome, reason]) : id,
   );
   return [...alike.values()].flatMap(([first, ...later]) => {

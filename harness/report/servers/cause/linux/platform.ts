@@ -2,7 +2,6 @@
 
 import type { TracedRun } from "../../../../run/run.ts";
 import type { PlatformChange, TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { isSearchFault } from "../../../cause/unnamed.ts";
 import type { RecordOf } from "../../../words/events.ts";
@@ -130,10 +129,10 @@ export function rankPlatformEvents(run: TracedRun, focus: Focus): RankedSteps {
     (record) => record.atUs <= focus.toUs && (isOfPlatform(record) || isContainerEnd(record) || record.kind === "crash"),
   );
   const firstFault = firstFaultIn(run);
-  const candidates = [...groupBy(records, ({ node }) => node).values()]
+  const candidates = [...Map.groupBy(records, ({ node }) => node).values()]
     .flatMap((own) => own.flatMap(({ kind, n }, i) => (kind === "log" && n > firstFault ? candidateAt(run, focus, own, i) : [])))
     .filter(({ weight }) => weight > weights.none);
-  const groups = groupBy(candidates, ({ record }) => {
+  const groups = Map.groupBy(candidates, ({ record }) => {
     const { change, container } = platformEventOf(record) ?? {};
     return `${record.node} ${change} ${container}`;
   });

@@ -2,7 +2,6 @@
 
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import type { RecordOf } from "../../../words/events.ts";
 import { count, ms, visible } from "../../../words/text.ts";
 import { servicesIn } from "../../words/containers.ts";
@@ -60,12 +59,12 @@ function writtenText(records: readonly TraceRecord[]): string {
     const sync = syncs.findLast(({ of, n }) => of === log && n > firstN);
     return sync === undefined ? "and had not synced that" : "with a sync that did not store it";
   };
-  const byPath = groupBy(fileWritesIn(records), ({ log, path = log }) => path);
+  const byPath = Map.groupBy(fileWritesIn(records), ({ log, path = log }) => path);
   const nameOf = (path: string): string => {
     const name = path.slice(path.lastIndexOf("/"));
     return visible([...byPath.keys()].some((other) => other !== path && other.endsWith(name)) ? path : name.slice(1));
   };
-  const parts = [...groupBy([...byPath.keys()], (path) => stateOf(byPath.get(path)!))].map(
+  const parts = [...Map.groupBy([...byPath.keys()], (path) => stateOf(byPath.get(path)!))].map(
     ([state, paths]) => `to ${paths.length > maxFiles ? `${paths.length} files` : paths.map(nameOf).join(" and ")} ${state}`,
   );
   return parts.join(", and ");
@@ -73,8 +72,8 @@ function writtenText(records: readonly TraceRecord[]): string {
 
 /** "n1, n2 wrote to wal and synced that; n3 wrote to wal and had not synced that". Empty if these records have no write. */
 export function storedText(records: readonly TraceRecord[]): string {
-  const byNode = groupBy(records, ({ node }) => node);
-  const byText = groupBy([...byNode.keys()].sort(), (node) => writtenText(byNode.get(node)!));
+  const byNode = Map.groupBy(records, ({ node }) => node);
+  const byText = Map.groupBy([...byNode.keys()].sort(), (node) => writtenText(byNode.get(node)!));
   byText.delete("");
   return [...byText].map(([text, nodes]) => `${nodes.join(", ")} wrote ${text}`).join("; ");
 }

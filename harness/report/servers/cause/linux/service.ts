@@ -3,7 +3,6 @@
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import { errorsOf } from "../../../../run/servers/request-errors.ts";
 import { describeEnd } from "../../../../text/exits.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import { withLastingFaults } from "../../../cause/lasting-faults.ts";
 import type { Cause, Stop } from "../../../cause/model.ts";
 import { type Section, stallOf } from "../../../cause/stall/index.ts";
@@ -44,7 +43,7 @@ function formerAddressSentences({ activity, trace }: TracedRun): string[] {
 function halfOpenSentences({ activity, trace }: TracedRun): string[] {
   const lost = new Set(trace.flatMap((record) => (record.kind === "crash" && record.how === "power-cut" ? record.node : [])));
   const connections = (activity?.halfOpenConnections ?? []).filter(({ peer }) => lost.has(peer));
-  const groups = [...groupBy(connections, ({ node, peer }) => `${node} ${peer}`).values()];
+  const groups = [...Map.groupBy(connections, ({ node, peer }) => `${node} ${peer}`).values()];
   return groups.slice(0, max.addresses).map((same) => {
     const { node, peer } = same[0]!;
     const leftUs = Math.min(...same.map(({ leftUs = Number.POSITIVE_INFINITY }) => leftUs));
@@ -74,13 +73,13 @@ function rankNewLines(run: TracedRun, fromUs: number, healUs: number): Line[][] 
     const isHeading = last.text.endsWith(":");
     return isHeading || (last.level === "info" && !isLasting) ? 0 : 1 + Number(isLasting);
   };
-  const groups = [...groupBy(unusual, ({ record, pattern }) => `${record.node} ${pattern}`).values()];
+  const groups = [...Map.groupBy(unusual, ({ record, pattern }) => `${record.node} ${pattern}`).values()];
   return groups.filter((same) => scoreOf(same) > 0).sort((a, b) => scoreOf(b) - scoreOf(a));
 }
 
 /** It quotes the last line of each pattern, because the first may only show the fault itself. */
 function logSection(run: TracedRun, ranked: readonly Line[][]): Section {
-  const byNode = groupBy(ranked, (same) => same.at(-1)!.record.node);
+  const byNode = Map.groupBy(ranked, (same) => same.at(-1)!.record.node);
   const best = new Set([...byNode.values()].flatMap((own) => own.slice(0, max.linesPerNode)));
   const shown = ranked.filter((same) => best.has(same)).slice(0, max.lines);
   shown.sort((a, b) => a[0]!.record.n - b[0]!.record.n);
@@ -113,7 +112,7 @@ function failureStep({ trace }: TracedRun, request: RecordedOperation): CauseSte
 /** Returns the nodes that have kept getting data since the heal, and have sent none. */
 function silentNodes({ trace }: TracedRun, healUs: number): string[] {
   const data = trace.filter((one) => one.atUs >= healUs && (one.kind === "send" || one.kind === "deliver") && one.tcp === "data");
-  const byNode = [...groupBy(data, ({ node }) => node)];
+  const byNode = [...Map.groupBy(data, ({ node }) => node)];
   return byNode.flatMap(([node, own]) => (own.length > 1 && own.every(({ kind }) => kind === "deliver") ? node : []));
 }
 

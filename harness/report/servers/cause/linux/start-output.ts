@@ -5,7 +5,6 @@
 
 import type { TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import { parseLogLine } from "../../../../text/log-lines.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import type { RecordOf } from "../../../words/events.ts";
@@ -88,11 +87,11 @@ export function rankStartOutput(run: TracedRun, focus: Focus): RankedSteps & { r
   const records = (hasPlatform ? withEveryLine(run.trace) : []).filter(
     (record) => record.atUs <= focus.toUs && (record.kind === "log" || record.kind === "crash" || isContainerEnd(record)),
   );
-  const starts = [...groupBy(records, ({ node }) => node).values()].flatMap(startsIn);
+  const starts = [...Map.groupBy(records, ({ node }) => node).values()].flatMap(startsIn);
   const firstFault = firstFaultIn(run);
   const keyOf = ({ record, container }: Start): string => `${record.node} ${container}`;
   const later = starts.filter(({ record, isInit, lines }) => record.n > firstFault && (isInit || lines.length > 0));
-  const ranked = [...groupBy(later, (start) => `${keyOf(start)} ${start.lines.map(shapeOf)}`).values()]
+  const ranked = [...Map.groupBy(later, (start) => `${keyOf(start)} ${start.lines.map(shapeOf)}`).values()]
     .map((same) => {
       const start = same.find(({ record }) => record.atUs >= focus.fromUs) ?? same.at(-1)!;
       const first = starts.find((one) => keyOf(one) === keyOf(start) && one.record.n < firstFault);

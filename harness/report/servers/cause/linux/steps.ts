@@ -7,7 +7,6 @@ import { evidenceOf } from "../../../../run/evidence.ts";
 import { faultCount } from "../../../../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../../../../run/run.ts";
 import { describeEnd } from "../../../../text/exits.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import type { Section } from "../../../cause/stall/index.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import type { OperationWords } from "../../../words/events.ts";
@@ -85,12 +84,12 @@ type Kind = (typeof turns)[number][0];
 
 const stepsOf = (clues: readonly Clue[]): CauseStep[] => clues.map(({ step }) => step);
 const firstOfEach = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
-  [...groupBy(items, keyOf).values()].map(([first]) => first!);
+  [...Map.groupBy(items, keyOf).values()].map(([first]) => first!);
 
 /** "7 more faults from here on, which timeline.txt lists: 4 delay-thread, 3 partition" */
 function omittedSteps(faults: readonly Clue[], maintenance: readonly Clue[], shown: ReadonlyMap<number, CauseStep>): CauseStep[] {
   const [lostFaults, lostOperations] = [faults, maintenance].map((clues) =>
-    [...groupBy(clues, ({ source }) => source).values()]
+    [...Map.groupBy(clues, ({ source }) => source).values()]
       .filter((own) => !own.some(({ step }) => shown.has(step.n)))
       .map((own) => own.reduce((first, one) => (one.step.n < first.step.n ? one : first))),
   ) as [Clue[], Clue[]];
@@ -104,7 +103,7 @@ function omittedSteps(faults: readonly Clue[], maintenance: readonly Clue[], sho
     ...(lostCrashes.length === 0 ? [] : [`${count(lostCrashes.length, "more stop")} by the faults shown`]),
     ...(lostOperations.length === 0 ? [] : [count(lostOperations.length, "more operation")]),
   ];
-  const kinds = [...groupBy(omitted, ({ word }) => word)].map(([word, { length }]) => `${length} ${word}`);
+  const kinds = [...Map.groupBy(omitted, ({ word }) => word)].map(([word, { length }]) => `${length} ${word}`);
   const { n, atUs } = omitted.map(({ step }) => step).sort((a, b) => a.n - b.n)[0]!;
   const text = `${totals.join(" and ")} from here on, which timeline.txt lists: ${kinds.join(", ")}`;
   return [{ n, atUs, who: "", text, changes: [], weight: "fault" }];

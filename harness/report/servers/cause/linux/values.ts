@@ -2,7 +2,6 @@
 
 import { evidenceOf } from "../../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 import { orElse } from "../../../../text/or-else.ts";
 import { count, visible } from "../../../words/text.ts";
 
@@ -48,7 +47,7 @@ export function listAbridger(run: TracedRun): (text: string) => string {
 export function writersOf({ history }: TracedRun, readers: readonly RecordedOperation[]): RecordedOperation[] {
   const placeOf = (key: unknown, value: unknown): string => JSON.stringify([key, value]);
   const writes = history.filter(({ input }) => isScalar(input["value"]));
-  const byPlace = groupBy(writes, ({ input }) => placeOf(input["key"], input["value"]));
+  const byPlace = Map.groupBy(writes, ({ input }) => placeOf(input["key"], input["value"]));
   const writers = readers.flatMap(({ input, output, returnedAtUs }) => {
     const values = [output].flat();
     if (values.length > maxListed) return [];

@@ -2,7 +2,6 @@
 
 import type { RecordedOperation } from "../../../../check/checkers/recording.ts";
 import type { JobEffect } from "../../../../check/servers/jobs.ts";
-import { groupBy } from "../../../../text/group-by.ts";
 
 export interface Job {
   readonly id: string;
@@ -14,7 +13,7 @@ export interface Job {
 
 /** The submitted jobs in the order of the history, and then any others. */
 export function jobsOf(history: readonly RecordedOperation[], effects: readonly JobEffect[]): Job[] {
-  const byJob = groupBy(effects, ({ job }) => job);
+  const byJob = Map.groupBy(effects, ({ job }) => job);
   const submits = new Map<string, RecordedOperation>();
   for (const one of history) {
     const id = String(one.input["job"]);
