@@ -1,11 +1,8 @@
-/** The structured clone of a value, which is the same on every version of Node.js. */
+/** The structured clone of a value, as a browser makes it. */
 
 import { types } from "node:util";
 import { refuse } from "../nodejs/builtins/refused.ts";
 import { FileSystemHandle } from "./opfs/handles.ts";
-
-/** Node.js 20 turns a File into a Blob, and a DOMException into an empty object. */
-const losesObjects = [new File([], ""), new DOMException()].some((one) => !(structuredClone(one) instanceof one.constructor));
 
 /** Throws a DataCloneError for a function, for example. */
 export function clone(value: unknown): unknown {
@@ -14,7 +11,7 @@ export function clone(value: unknown): unknown {
   if (plain !== notPlain) return plain;
   const copy: unknown = structuredClone(value);
   refusePlatformObjects(value, new Set());
-  return losesObjects ? restoreLost(value, copy, new Map()) : copy;
+  return copy;
 }
 
 /**
@@ -29,14 +26,15 @@ export function cloneWithTransfer(value: unknown, transfer: readonly object[], p
   const given = ports.size === 0 ? value : substitute(value, new Map<unknown, unknown>(standIns));
   refusePlatformObjects(given, new Set());
   const [copy, ...copiedStandIns] = structuredClone([given, ...standIns.values()], { transfer: transfer as ArrayBuffer[] });
-  const restored = losesObjects ? restoreLost(given, copy, new Map()) : copy;
   const successors = [...ports.values()].map((port, index) => [copiedStandIns[index], port] as const);
-  return ports.size === 0 ? restored : substitute(restored, new Map<unknown, unknown>(successors));
+  return ports.size === 0 ? copy : substitute(copy, new Map<unknown, unknown>(successors));
 }
 
 /** Copies the containers in a value. `known`: what stands for an object in the result. */
 function substitute(value: unknown, known: Map<unknown, unknown>): unknown {
   if (known.has(value)) return known.get(value);
+  // `structuredClone` refuses a proxy, and would accept a copy of it.
+  if (types.isProxy(value)) return value;
   const tag = /^\[object (Object|Array|Map|Set)]$/.exec(Object.prototype.toString.call(value))?.[1];
   if (tag === undefined) return value;
   const copy = tag === "Map" ? new Map() : tag === "Set" ? new Set() : tag === "Array" ? new Array((value as []).length) : {};
@@ -50,13 +48,11 @@ function substitute(value: unknown, known: Map<unknown, unknown>): unknown {
   return copy;
 }
 
-/** Node.js writes these classes in JavaScript, and some versions copy their instances as empty objects. It calls no getter. */
+/** Node.js writes these classes in JavaScript, and copies their instances as empty objects. It calls no getter. */
 function refusePlatformObjects(value: unknown, seen: Set<unknown>): void {
-  if (typeof value !== "object" || value === null || seen.has(value) || ArrayBuffer.isView(value)) return;
+  if (typeof value !== "object" || value === null || seen.has(value) || ArrayBuffer.isView(value) || types.isProxy(value)) return;
   seen.add(value);
-  const type = [URL, URLSearchParams, Headers, Request, Response, FormData, AbortController, EventTarget, Event].find(
-    (one) => value instanceof one,
-  );
+  const type = [AbortController, EventTarget, Event].find((one) => value instanceof one);
   if (type !== undefined) throw new DOMException(`${type.name} object could not be cloned.`, "DataCloneError");
   // A browser can clone it, so an error would blame the page.
   if (value instanceof FileSystemHandle)
@@ -89,34 +85,5 @@ function copyPlain(value: unknown, seen: Set<unknown>): unknown {
     copy[key] = part;
   }
   if (isArray) copy["length"] = value.length;
-  return copy;
-}
-
-/** The copy of an object that Node.js 20 does not copy as a browser does. Undefined for any other. */
-function copyOfLost(original: object, copy: object): object | undefined {
-  if (original instanceof File) return copy instanceof File ? copy : new File([original], original.name, original);
-  return original instanceof DOMException ? new DOMException(original.message, original.name) : undefined;
-}
-
-/** Puts such objects back into arrays, objects, maps, sets and the causes of errors. It calls no getter a second time. */
-function restoreLost(original: unknown, copy: unknown, restored: Map<unknown, unknown>): unknown {
-  if (typeof copy !== "object" || typeof original !== "object" || copy === null || original === null) return copy;
-  if (restored.has(copy)) return restored.get(copy);
-  const lost = copyOfLost(original, copy);
-  restored.set(copy, lost ?? copy);
-  if (lost !== undefined) return lost;
-  if (copy instanceof Map && original instanceof Map) {
-    for (const [key, part] of copy) copy.set(key, restoreLost(original.get(key), part, restored));
-  } else if (copy instanceof Set && original instanceof Set) {
-    const [originals, parts] = [[...original], [...copy]];
-    copy.clear();
-    for (const [i, part] of parts.entries()) copy.add(restoreLost(originals[i], part, restored));
-  } else if (copy instanceof Error || Array.isArray(copy) || Object.getPrototypeOf(copy) === Object.prototype) {
-    for (const key of copy instanceof Error ? ["cause"] : Object.keys(copy)) {
-      const part: unknown = Reflect.get(copy, key);
-      if (typeof part === "object")
-        Reflect.set(copy, key, restoreLost(Object.getOwnPropertyDescriptor(original, key)?.value, part, restored));
-    }
-  }
   return copy;
 }

@@ -53,12 +53,12 @@ export const pageGlobals: readonly string[] = [
 export const workerGlobals: readonly string[] = [
   ...scopeGlobals,
   ...["WorkerGlobalScope", "DedicatedWorkerGlobalScope", "SharedWorkerGlobalScope", "ServiceWorkerGlobalScope"],
-  ...["importScripts", "close"],
+  ...["importScripts", "close", "FileReaderSync"],
 ];
 
 /** What the script of a worker may assign without `self`. */
 export const workerHandlers: readonly string[] = [
-  ...["onmessage", "onmessageerror", "onconnect", "onerror", "onunhandledrejection", "ononline", "onoffline"],
+  ...["onmessage", "onmessageerror", "onconnect", "onerror", "onunhandledrejection"],
   ...["oninstall", "onactivate", "onfetch", "onsync"],
 ];
 

@@ -45,7 +45,7 @@ export class PageLoad implements Neighbour {
   /** What the page has been told so far. */
   isHidden: boolean;
   isOnline: boolean;
-  /** Whether it has begun to reload or close. */
+  /** Whether it has begun to reload or close, or is a worker that has called `close()`. */
   isLeaving = false;
   /** Whether its last events have been fired. Only IndexedDB may still get tasks. */
   isUnloaded = false;

@@ -26,6 +26,8 @@ const show = (data: unknown): string => shortened(inspect(data, { depth: 2, brea
 function broadcast({ open }: Channels, sender: OpenChannel, message: unknown): void {
   const { name, load } = sender;
   const data = clone(message);
+  // Chromium drops it, although the worker can still post to its ports.
+  if (load.worker !== undefined && load.isLeaving) return;
   const receivers = [...open.values()].filter((other) => other !== sender && other.name === name);
   load.state("channel-post", () => ({
     text: `broadcasts ${show(data)} on ${JSON.stringify(name)}`,

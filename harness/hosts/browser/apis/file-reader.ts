@@ -1,7 +1,8 @@
-/** FileReader, and what XMLHttpRequest shares with it. */
+/** FileReader and FileReaderSync, and what XMLHttpRequest shares with them. */
 
 import { defineHandlers, eventClass } from "../../nodejs/events.ts";
 import type { PageLoad } from "../page-load.ts";
+import { readBlobNow } from "./blobs.ts";
 import { dispatch, dispatchInScript, PageTarget } from "./events.ts";
 
 const states = { EMPTY: 0, LOADING: 1, DONE: 2 } as const;
@@ -14,18 +15,49 @@ export function progressEvent(type: string, loaded = 0, total = 0): Event {
   return new ProgressEvent(type, { lengthComputable: total > 0, loaded, total });
 }
 
-/** A byte order mark decides the encoding, then `label`, then the charset of the MIME type. The default is UTF-8. */
-export function decodeText(bytes: Buffer, mimeType: string, label?: string): string {
+interface DecodeOptions {
+  readonly label?: string | undefined;
+  readonly stream?: boolean;
+}
+
+/**
+ * A byte order mark decides the encoding, then `label`, then the charset of the MIME type. The default is UTF-8.
+ * With `stream`, more bytes may follow, so an unfinished character is left out.
+ */
+export function decodeText(bytes: Buffer, mimeType: string, { label, stream = false }: DecodeOptions = {}): string {
   const start = bytes.toString("hex", 0, 3);
   const marked = start === "efbbbf" ? "utf-8" : { fffe: "utf-16le", feff: "utf-16be" }[start.slice(0, 4)];
   const encoding = marked ?? label ?? /;\s*charset="?([^";\s]+)/i.exec(mimeType)?.[1];
-  // Old code reads binary data with this encoding, which Node.js lacks.
-  if (encoding === "x-user-defined")
-    return Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xf700 + byte)).join("");
   try {
-    return new TextDecoder(encoding).decode(bytes);
+    return new TextDecoder(encoding).decode(bytes, { stream });
   } catch {
-    return new TextDecoder().decode(bytes);
+    return new TextDecoder().decode(bytes, { stream });
+  }
+}
+
+const toArrayBuffer = (bytes: Buffer): ArrayBuffer => new Uint8Array(bytes).buffer;
+const toDataUrl = (bytes: Buffer, { type }: Blob): string =>
+  `data:${type || "application/octet-stream"};base64,${bytes.toString("base64")}`;
+
+function checkBlob(blob: unknown, className: string): Blob {
+  if (blob instanceof Blob) return blob;
+  throw new TypeError(`Failed to read with '${className}': parameter 1 is not of type 'Blob'.`);
+}
+
+const readNow = (blob: unknown): Buffer => readBlobNow(checkBlob(blob, "FileReaderSync"));
+
+class FileReaderSync {
+  readAsArrayBuffer(blob: Blob): ArrayBuffer {
+    return toArrayBuffer(readNow(blob));
+  }
+  readAsBinaryString(blob: Blob): string {
+    return readNow(blob).toString("latin1");
+  }
+  readAsText(blob: Blob, label?: string): string {
+    return decodeText(readNow(blob), blob.type, { label });
+  }
+  readAsDataURL(blob: Blob): string {
+    return toDataUrl(readNow(blob), blob);
   }
 }
 
@@ -56,16 +88,16 @@ class PageFileReader extends PageTarget {
   }
 
   readAsArrayBuffer(blob: Blob): void {
-    this.#read(blob, (bytes) => new Uint8Array(bytes).buffer);
+    this.#read(blob, toArrayBuffer);
   }
   readAsBinaryString(blob: Blob): void {
     this.#read(blob, (bytes) => bytes.toString("latin1"));
   }
-  readAsText(blob: Blob, encoding?: string): void {
-    this.#read(blob, (bytes) => decodeText(bytes, blob.type, encoding));
+  readAsText(blob: Blob, label?: string): void {
+    this.#read(blob, (bytes) => decodeText(bytes, blob.type, { label }));
   }
   readAsDataURL(blob: Blob): void {
-    this.#read(blob, (bytes) => `data:${blob.type || "application/octet-stream"};base64,${bytes.toString("base64")}`);
+    this.#read(blob, (bytes) => toDataUrl(bytes, blob));
   }
 
   abort(): void {
@@ -76,7 +108,7 @@ class PageFileReader extends PageTarget {
   }
 
   #read(blob: Blob, convert: (bytes: Buffer) => unknown): void {
-    if (!(blob instanceof Blob)) throw new TypeError("Failed to read with 'FileReader': parameter 1 is not of type 'Blob'.");
+    checkBlob(blob, "FileReader");
     if (this.#state === states.LOADING) throw new DOMException("The object is already busy reading Blobs.", "InvalidStateError");
     this.#state = states.LOADING;
     this.#result = null;
@@ -119,5 +151,6 @@ export function createFileReader(load: PageLoad): Record<string, unknown> {
       super(load);
     }
   }
-  return { FileReader, ProgressEvent };
+  const mayBlock = load.worker !== undefined && load.worker.kind !== "service";
+  return { FileReader, ProgressEvent, ...(mayBlock && { FileReaderSync }) };
 }

@@ -43,9 +43,20 @@ function createEnds(): [End, End] {
   return [first, second];
 }
 
+const isObject = (value: unknown): value is object => Object(value) === value;
+
+/** Reads a list of what is to be transferred, or options that have one. Anything else, such as a target origin, is a TypeError. */
+function transferListOf(given: unknown): object[] {
+  const list: unknown = isObject(given) && !(Symbol.iterator in given) ? Reflect.get(given, "transfer") : (given ?? undefined);
+  if (list === undefined) return [];
+  const all = isObject(list) ? [...(list as Iterable<unknown>)] : undefined;
+  if (all?.every(isObject)) return all;
+  throw new TypeError("Failed to execute 'postMessage': Overload resolution failed.");
+}
+
 /** Copies a value for another scope. `transfer`: a list, or options that have one. Throws a DataCloneError as `postMessage` does. */
 export function pack(value: unknown, transfer?: unknown): Message {
-  const all = [...((Array.isArray(transfer) ? transfer : Object(transfer).transfer) ?? [])] as object[];
+  const all = transferListOf(transfer);
   const given = all.filter((one) => one instanceof MessagePort);
   if (new Set(given).size < given.length || given.some((port) => !ends.has(port)))
     throw new DOMException("A port is transferred twice.", "DataCloneError");
@@ -138,7 +149,7 @@ export function createPostMessage(load: PageLoad, window: EventTarget): unknown 
   return (value: unknown, options?: unknown, transfer?: unknown): void => {
     const { origin } = load.url;
     const wanted = String((typeof options === "string" ? options : Object(options).targetOrigin) ?? "/");
-    const init = { ...unpack(load, pack(value, transfer ?? options)), origin, source: window };
+    const init = { ...unpack(load, pack(value, typeof options === "string" ? transfer : options)), origin, source: window };
     if (wanted === "*" || wanted === "/" || new URL(wanted).origin === origin)
       load.post("message", () => dispatch(load, window, new eventClasses.MessageEvent("message", init)));
   };

@@ -1,8 +1,9 @@
 /** The Cache API, for pages and for all workers. A call takes effect in a later task, and its promise is settled in a further one. */
 
 import { type Content, textContent } from "../../../sim/model/contents.ts";
+import { failureBehind, isOwnAbort, markError } from "../../nodejs/fault-errors.ts";
 import type { PageFetch } from "../network/fetch.ts";
-import { createWholeResponse, headOf } from "../network/response.ts";
+import { createCachedResponse, headOf } from "../network/response.ts";
 import type { PageLoad } from "../page-load.ts";
 import { type CachedRequest, type Entry, matches, OriginCaches, type QueryOptions, StoredCache, variedNames } from "./entries.ts";
 
@@ -39,7 +40,7 @@ class Access {
   }
 
   responseOf(entry: Entry | undefined): Response | undefined {
-    return entry && createWholeResponse(this.load, entry.head, entry.body);
+    return entry && createCachedResponse(this.load, entry.head, entry.body);
   }
 
   /** `line`: that of the call. `changes`: none if the whole cache is deleted. */
@@ -71,13 +72,27 @@ function checkRequest(method: string, request: CachedRequest): CachedRequest {
   return request;
 }
 
+/** What a write rejects with if the body of its response has failed. It is the result of a fault if that failure is. */
+function errorOfBody(method: string, error: unknown): unknown {
+  if (isOwnAbort(error) !== undefined) return error;
+  const [own, failure] = [
+    new DOMException(`Cache.${method}() encountered a network error`, "NetworkError"),
+    failureBehind(error),
+  ];
+  return failure === undefined ? own : markError(own, failure);
+}
+
 async function readEntry(method: string, request: CachedRequest, response: unknown): Promise<Entry> {
   if (!(response instanceof Response)) throw refusal(method, "parameter 2 is not of type 'Response'.");
   const head = headOf(response);
   if (head.status === 206) throw refusal(method, "Partial response (status code 206) is unsupported");
   if (variedNames(head).includes("*")) throw refusal(method, "Vary header contains *");
   if (response.bodyUsed) throw refusal(method, "Response body is already used");
-  const body = new Uint8Array(await response.arrayBuffer());
+  // A body that is locked stays unused.
+  const buffer = await response.arrayBuffer().catch((error: unknown) => {
+    throw response.bodyUsed ? errorOfBody(method, error) : error;
+  });
+  const body = new Uint8Array(buffer);
   return { request, head, body: response.bodyUsed ? body : undefined };
 }
 

@@ -51,15 +51,9 @@ export function asKey(value: unknown, outer: readonly unknown[] = []): Key | und
 }
 
 function copyBytes(source: ArrayBuffer | ArrayBufferView): Uint8Array | undefined {
-  try {
-    const view = ArrayBuffer.isView(source)
-      ? new Uint8Array(source.buffer, source.byteOffset, source.byteLength)
-      : new Uint8Array(source);
-    return view.slice();
-  } catch {
-    // The buffer is detached. Node.js 20 has no other way to tell.
-    return undefined;
-  }
+  const isView = ArrayBuffer.isView(source);
+  if (((isView ? source.buffer : source) as ArrayBuffer).detached) return undefined;
+  return (isView ? new Uint8Array(source.buffer, source.byteOffset, source.byteLength) : new Uint8Array(source)).slice();
 }
 
 /** Throws a DataError if `value` is no valid key. */

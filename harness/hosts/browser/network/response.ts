@@ -30,10 +30,13 @@ const Base: new () => object = Response;
 class PageResponse extends Base {
   readonly #head: ResponseHead;
   readonly #body: Body | undefined;
-  #headers: Headers | undefined;
+  /** Headers that can be changed. */
+  readonly #mutable: Headers | undefined;
+  #immutable: Headers | undefined;
 
-  constructor(head: ResponseHead, body: Body | undefined) {
+  constructor(head: ResponseHead, body: Body | undefined, mutable?: Headers) {
     super();
+    this.#mutable = mutable;
     this.#head = head;
     this.#body = body;
   }
@@ -61,8 +64,9 @@ class PageResponse extends Base {
     return this.#head.statusText;
   }
   get headers(): Headers {
-    this.#headers ??= makeImmutable(new Headers(Object.entries(this.#head.headers).filter(isVisible)));
-    return this.#headers;
+    if (this.#mutable !== undefined) return this.#mutable;
+    this.#immutable ??= makeImmutable(new Headers(Object.entries(this.#head.headers).filter(isVisible)));
+    return this.#immutable;
   }
   get body(): ReadableStream | null {
     return this.#body?.stream ?? null;
@@ -73,7 +77,7 @@ class PageResponse extends Base {
 
   clone(): PageResponse {
     if (this.#body?.isUnusable) throw new TypeError("Failed to execute 'clone' on 'Response': Response body is already used");
-    return new PageResponse(this.#head, this.#body?.clone());
+    return new PageResponse(this.#head, this.#body?.clone(), this.#mutable && new Headers(this.#mutable));
   }
 
   async arrayBuffer(): Promise<ArrayBuffer> {
@@ -110,9 +114,10 @@ export function createResponse(head: ResponseHead, body?: Body): Response {
   return new PageResponse(head, body) as unknown as Response;
 }
 
-/** A response whose body has arrived. */
-export function createWholeResponse(scope: NetworkScope, head: ResponseHead, bytes: Uint8Array | undefined): Response {
-  return createResponse(head, bytes && wholeBody(scope, undefined, bytes));
+/** A response from a cache. Chromium lets a page change its headers, although the standard does not. */
+export function createCachedResponse(scope: NetworkScope, head: ResponseHead, bytes: Uint8Array | undefined): Response {
+  const headers = new Headers(Object.entries(head.headers).filter(isVisible));
+  return new PageResponse(head, bytes && wholeBody(scope, undefined, bytes), headers) as unknown as Response;
 }
 
 export function headOf({ type, url, redirected, status, statusText, headers }: Response): ResponseHead {

@@ -85,7 +85,7 @@ class PageXhr extends XMLHttpRequestEventTarget {
   }
   get responseText(): string {
     if (!this.#isText) throw invalidState("The value is only accessible if 'responseType' is '' or 'text'.");
-    return decodeText(Buffer.concat(this.#exchange?.chunks ?? []), this.#contentType);
+    return decodeText(Buffer.concat(this.#exchange?.chunks ?? []), this.#contentType, { stream: this.#state !== states.DONE });
   }
   get responseXML(): unknown {
     const isDocument = this.#responseType === "document" || /[/+]xml\b/.test(this.#contentType);

@@ -1,5 +1,6 @@
 /** The File that `getFile` returns. As in Chromium, it cannot be read once its file has changed. */
 
+import { blobChecks } from "../apis/blobs.ts";
 import { contentTypeOf } from "../network/site-files.ts";
 import type { FileTree, Path } from "./tree.ts";
 
@@ -26,7 +27,8 @@ function guarded<T extends Blob>(blob: T, check: () => void): T {
     slice: (...range: Parameters<Blob["slice"]>) => guarded(Blob.prototype.slice.apply(blob, range), check),
   };
   for (const [name, value] of Object.entries(methods))
-    if (name in blob) Object.defineProperty(blob, name, { value, writable: true, configurable: true });
+    Object.defineProperty(blob, name, { value, writable: true, configurable: true });
+  blobChecks.set(blob, check);
   return blob;
 }
 

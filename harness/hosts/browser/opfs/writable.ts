@@ -20,7 +20,7 @@ function required(value: unknown, name: string): unknown {
   return value;
 }
 
-function createSink(session: FileSession, path: Path, { keepExistingData, mode }: WritableOptions, onClose: () => void) {
+function createSink(session: FileSession, path: Path, { keepExistingData, mode }: WritableOptions) {
   const file = session.tree.fileAt(path);
   const release = session.tree.lock(path, mode === "exclusive" ? mode : "siloed", session);
   const [copy, beganAtUs] = [new FileData(0), session.load.nowUs];
@@ -52,7 +52,6 @@ function createSink(session: FileSession, path: Path, { keepExistingData, mode }
     },
     close: () =>
       session.later((line) => {
-        onClose();
         release();
         session.record(path, file, file.change(0, copy.bytes, copy.size), beganAtUs);
         const contents = () => [{ ...contentOf(copy.bytes), place: ["OPFS", shownPath(path)] }];
@@ -63,18 +62,12 @@ function createSink(session: FileSession, path: Path, { keepExistingData, mode }
 }
 
 export class FileSystemWritableFileStream extends WritableStream {
-  readonly #state: { isClosed: boolean };
-
   /** @throws NotFoundError or NoModificationAllowedError */
   constructor(session: FileSession, path: Path, options: WritableOptions) {
-    const state = { isClosed: false };
-    super(createSink(session, path, options, () => Object.assign(state, { isClosed: true })));
-    this.#state = state;
+    super(createSink(session, path, options));
   }
 
   async write(chunk: unknown): Promise<void> {
-    // Node.js 20 would fail an assertion of its own.
-    if (this.#state.isClosed) throw new TypeError("Cannot write to a CLOSED writable stream");
     const writer = this.getWriter();
     const written = writer.write(chunk);
     writer.releaseLock();

@@ -28,9 +28,9 @@ export function createWorker(load: PageLoad): unknown {
         kind: "dedicated",
         script: findScript(load, given.url),
         events: ["message", "messageerror"],
-        globals: (scope) => ({
+        globals: () => ({
           name: given.name,
-          close: () => scope.load.afterTask(() => thread.end("close")),
+          close: () => thread.close(),
           postMessage: (value: unknown, transfer?: unknown): void => {
             const message = pack(value, transfer);
             if (thread.isAlive)

@@ -2,7 +2,7 @@
 
 import { defineHandlers } from "../../nodejs/events.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
-import { dispatch, PageTarget } from "../apis/events.ts";
+import { PageTarget } from "../apis/events.ts";
 import { defineErrorHandler, openScope } from "../global-scope.ts";
 import { handleErrors } from "../page-errors.ts";
 import type { WorkerLoad, WorkerScope } from "./load.ts";
@@ -16,7 +16,7 @@ const classNames = {
 } as const;
 
 class WorkerGlobalScope extends PageTarget {}
-defineHandlers(WorkerGlobalScope, ["offline", "online", "unhandledrejection"]);
+defineHandlers(WorkerGlobalScope, ["unhandledrejection"]);
 defineErrorHandler(WorkerGlobalScope);
 
 function createLocation(url: URL): object {
@@ -41,10 +41,17 @@ export function openWorkerScope(load: WorkerLoad, node: Runtime, options: Worker
         throw new TypeError(
           "Failed to execute 'importScripts' on 'WorkerGlobalScope': Module scripts don't support importScripts().",
         );
-      for (const url of urls) importScript(scope, options.script, new URL(String(url), load.url));
+      for (const given of urls) {
+        const url = new URL(String(given), load.url);
+        if (options.isInstalled?.() === true && !options.script.imported.has(url.pathname))
+          throw new DOMException(
+            `Failed to execute 'importScripts' on 'WorkerGlobalScope': The script at '${url.href}' failed to load. A service worker cannot import a new script after it has been installed.`,
+            "NetworkError",
+          );
+        importScript(scope, options.script, url);
+      }
     },
   });
   handleErrors(load, global, missing, options.forwardError);
-  load.onNetwork.push(() => load.app.act(() => dispatch(load, global, new Event(load.isOnline ? "online" : "offline"))));
   return scope;
 }

@@ -28,7 +28,7 @@ class SharedWorkers {
         kind: "shared",
         script,
         events: ["connect"],
-        globals: (scope) => ({ name: given.name, close: () => scope.load.afterTask(() => thread.end("close")) }),
+        globals: () => ({ name: given.name, close: () => thread.close() }),
       });
       thread.onEnd.push(() => this.running.delete(key));
       this.running.set(key, { thread, pages: new Set() });

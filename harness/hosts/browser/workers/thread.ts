@@ -25,6 +25,8 @@ export interface WorkerOptions {
   readonly events: readonly string[];
   /** The globals that only this kind has. Called in the worker, before its script. */
   globals(scope: WorkerScope): Record<string, unknown>;
+  /** Only for a service worker. Once it has been installed, it can import only the scripts that it has imported before. */
+  isInstalled?(): boolean;
   /** Called in the worker after the synchronous part of its script. */
   onEvaluated?(failure: { readonly error: unknown } | undefined): void;
   /** Gets an error that the worker has not handled, and calls `report` unless another scope handles it. */
@@ -96,6 +98,13 @@ export class WorkerThread implements Resident, WorkerIdentity {
     const { early = [] } = this;
     this.early = undefined;
     for (const send of early) send();
+  }
+
+  /** The worker's own `close()`, which lets the running task finish. */
+  close(): void {
+    const { load } = this.scope!;
+    load.isLeaving = true;
+    load.afterTask(() => this.end("close"));
   }
 
   /** It runs no more code, and releases its locks, transactions and sockets. */

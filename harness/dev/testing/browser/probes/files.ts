@@ -55,6 +55,16 @@ const requestProbes: readonly Probe[] = [
      return [events, await heard(1), my.x.readyState, my.x.responseText, await recorded(1)];`,
   ),
   alone(
+    "an XMLHttpRequest whose response is split within a character",
+    `${xhr} await send("GET", "/split", null, (x) => (x.onprogress = () => seen.at(-1) === x.responseText || see(x.responseText)));
+     await wait(200); return [seen[0], my.x.responseText];`,
+  ),
+  alone(
+    "text in windows-1252",
+    `${reader} const bytes = new Uint8Array([0x80, 0x9f, 0xe9]);
+     return [(await read("readAsText", new Blob([bytes]), "windows-1252"))[1], new TextDecoder("latin1").decode(bytes)];`,
+  ),
+  alone(
     "the results of a FileReader",
     `${reader} const blob = new Blob(["\\u00e9"], { type: "text/plain" });
      return [await read("readAsText", blob), await read("readAsText", blob, "latin1"), await read("readAsDataURL", new Blob(["a"])),

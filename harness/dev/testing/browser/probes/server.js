@@ -16,6 +16,7 @@ const routes = {
   "/page.js": (_, response) => response.writeHead(200, { "content-type": "text/javascript" }).end(readFileSync(process.env.PAGE)),
   "/service-worker.js": (_, response) =>
     response.writeHead(200, { "content-type": "text/javascript" }).end(readFileSync("service-worker.js")),
+  "/imported.js": (_, response) => response.writeHead(200, { "content-type": "text/javascript" }).end(""),
   "/echo": ({ method, headers }, response, body) =>
     response.end(JSON.stringify([method, body, headers["x-note"], headers["content-type"], headers.origin !== undefined])),
   "/redirect": (_, response) => response.writeHead(307, { location: "/echo" }).end(),
@@ -43,6 +44,11 @@ const routes = {
   "/stream"(request, response) {
     response.writeHead(200, eventStream).write("data: first\n\n");
     response.on("close", () => record(request, "stream closed"));
+  },
+  "/split"(_, response) {
+    const bytes = Buffer.from("text\u20acb\u20ac");
+    response.writeHead(200, { "content-type": "application/json" }).write(bytes.subarray(0, 5));
+    setTimeout(() => response.end(bytes.subarray(5, -1)), 200);
   },
   "/break"(request, response) {
     if (queryOf(request).has("late")) response.writeHead(200, { "content-type": "application/json" }).write("[");

@@ -26,6 +26,8 @@ const behaviours = {
   slow: (event) => event.waitUntil(wait(300).then(() => count++)),
   skip: () => skipWaiting(),
   claim: (event) => event.waitUntil(clients.claim()),
+  "claim-slowly": (event) => event.waitUntil(clients.claim().then(() => wait(300).then(() => count++))),
+  import: () => importScripts("/imported.js"),
   "try-claim": (event) => event.waitUntil(attempt(() => clients.claim()).then(record)),
   throw() {
     throw new Error("on purpose");
@@ -100,6 +102,9 @@ const commands = {
   hold: (event) => event.waitUntil(new Promise((resolve) => (release = resolve))),
   release: () => release(),
   "late-wait": (event) => wait(20).then(() => event.waitUntil(wait(1))),
+  import: () => importScripts("/imported.js"),
+  origin: ({ source, origin }) => source.postMessage(0, origin),
+  globals: () => [typeof FileReaderSync, "ononline" in self],
   unregister: () => registration.unregister(),
   cached: async () => (await caches.match(`/${key}`)).text(),
 };

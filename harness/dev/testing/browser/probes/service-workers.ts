@@ -36,6 +36,30 @@ const lifeCycle = [
     ["a", "reload"],
     ["a", `return get("count")`],
   ),
+  asRace(
+    probe("a request at the controllerchange of a claim", [
+      "a",
+      `container.oncontrollerchange = () => get("count").then(see); await install("activate=claim-slowly"); await wait(300); return heard(1)`,
+    ]),
+  ),
+  asRace(
+    probe("a request at the controllerchange of skipWaiting", ...controlled, [
+      "a",
+      `container.oncontrollerchange = () => get("count").then(see); await install("v=2&install=skip&activate=slow"); await wait(300); return heard(1)`,
+    ]),
+  ),
+  ...["install", "activate"].map((type) =>
+    probe(
+      `importScripts in a message, after a first import in ${type}`,
+      ["a", `await install("${type}=import"); return ask((await container.ready).active, "import")`],
+      ["a", "kill service worker"],
+      ["a", `return ask((await container.ready).active, "import")`],
+    ),
+  ),
+  probe("its globals, and a target origin in a message", [
+    "a",
+    `await install(); const { active } = await container.ready; return [await ask(active, "globals"), await ask(active, "origin")]`,
+  ]),
   probe("a script that throws", ["a", `return [await attempt(() => register("throw")), await places()]`]),
   probe("a rejected install", [
     "a",
@@ -249,6 +273,24 @@ const caches = [
      const pairs = [["/u", used], [new Request("/p", { method: "POST" }), new Response()], ["data:,", new Response()], ["/r", new Response("", { status: 206 })],
        ["/v", new Response("", { headers: { vary: "*" } })], ["/t", "text"]];
      return [await Promise.all(pairs.map((pair) => attempt(() => cache.put(...pair)))), await text(cache.match("/empty"))]`,
+  ]),
+  probe("Cache: a body that breaks off", [
+    "a",
+    `${open} const made = new Response(new ReadableStream({ pull: (controller) => controller.error(new RangeError()) }));
+     return [await attempt(async () => cache.put("/b", await fetch("/break?late"))), await attempt(() => cache.add("/break?late")),
+       await attempt(() => cache.put("/m", made)), (await cache.keys()).length]`,
+  ]),
+  probe("Cache: a body that is aborted", [
+    "a",
+    `${open} return attempt(async () => { const controller = new AbortController(), response = await fetch("/stream?key=" + key, controller);
+       setTimeout(() => controller.abort(), 50); await cache.put("/s", response); })`,
+  ]),
+  probe("Cache: the headers of what it returns", [
+    "a",
+    `${open} await cache.put("/made", new Response("m")); await cache.add("/echo");
+     const change = (one) => attempt(() => (one.headers.set("x-note", "n"), [one.headers.get("x-note"), one.clone().headers.get("x-note")]));
+     const found = [await cache.match("/made"), await cache.match("/echo"), (await cache.match("/echo")).clone(), await caches.match("/made"), (await cache.matchAll())[0], (await cache.keys())[0]];
+     return [await Promise.all(found.map(change)), (await cache.match("/made")).headers.get("x-note")]`,
   ]),
   probe("Cache: Vary", [
     "a",

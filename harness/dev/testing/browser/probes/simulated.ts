@@ -82,6 +82,7 @@ export async function simulate(probes: readonly Probe[], seeds: number): Promise
   const role = { profiles: 1, tabs: 3 };
   const files = {
     ...filesOfWs(),
+    "public/imported.js": "",
     "public/service-worker.js": readFileSync(join(import.meta.dirname, "service-worker.js"), "utf8"),
   };
   const runs = await runPages({ page, server, role, files, faults, forMs: endMs, seeds, scenario: { date } });

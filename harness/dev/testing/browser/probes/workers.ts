@@ -97,6 +97,56 @@ const dedicated: Probe[] = [
      return [await post(() => {}), await post(port1), await post(0, [port1, port1]), await post(0, [port1]), await post(0, [port1])]`,
   ),
   ofWorker(
+    "a buffer that has been transferred",
+    "",
+    `const bytes = new Uint8Array(2), { buffer } = bytes; const post = (...args) => attempt(() => my.w.postMessage(...args));
+     return [await post(0, [bytes]), await post(0, [buffer, buffer]), await post(bytes, [buffer]), await post(0, [buffer]), await post(buffer), await post({ bytes })]`,
+  ),
+  ofWorker(
+    "what cannot be posted beside a port",
+    "",
+    `const post = (value) => attempt(() => my.w.postMessage({ value }, [new MessageChannel().port1]));
+     return Promise.all([new Proxy({}, {}), new Proxy([], {}), new Proxy(new Map(), {}), () => {}, new Headers(), Promise.resolve(), new (class {})()].map(post))`,
+  ),
+  ofWorker(
+    "the second argument of postMessage",
+    "",
+    `const { port1, port2 } = new MessageChannel(), buffer = new ArrayBuffer(1); const post = (second) => attempt(() => my.w.postMessage(0, second));
+     const results = await Promise.all(["*", 1, null, {}, [null], ["text"], [{}], { transfer: 1 }, port2, new Set([buffer])].map(post));
+     return [results, buffer.byteLength, await attempt(() => port1.postMessage(0, "*"))]`,
+  ),
+  ofWorker(
+    "FileReaderSync",
+    `const reader = new FileReaderSync(), blob = new Blob([new Uint8Array([0x80]), new Blob(["a"])], { type: "text/plain" });
+     let error; try { reader.readAsText("text"); } catch ({ name }) { error = name; }
+     postMessage([reader.readAsText(blob), reader.readAsText(blob, "windows-1252"), reader.readAsBinaryString(blob.slice(1)),
+       reader.readAsDataURL(blob), [...new Uint8Array(reader.readAsArrayBuffer(blob))], reader.readAsText(new Blob([])), error]);`,
+    "return [await heard(1), typeof FileReaderSync]",
+  ),
+  ofWorker(
+    "what it sends after close()",
+    `onmessage = ({ ports: [port] }) => {
+       const channel = new BroadcastChannel(key), send = (text) => { channel.postMessage("broadcast " + text); port.postMessage("port " + text); };
+       send("before"); close(); send("after"); new BroadcastChannel(key).postMessage("new channel");
+     };`,
+    `const { port1, port2 } = new MessageChannel(); my.channel = new BroadcastChannel(key); my.channel.onmessage = port1.onmessage = ({ data }) => see(data);
+     my.w.postMessage(0, [port2]); return (await heard(3)).sort()`,
+  ),
+  {
+    name: "worker: it gets no events for the network",
+    steps: [
+      [
+        "a",
+        `${start(`for (const type of ["online", "offline"]) addEventListener(type, () => postMessage(type));
+           onmessage = () => postMessage(navigator.onLine); postMessage(["ononline" in self, "onoffline" in self]);`)} return heard(1)`,
+      ],
+      ["a", "offline"],
+      ["a", "await until(() => !navigator.onLine); await wait(100); my.w.postMessage(0); return heard(1)"],
+      ["a", "online"],
+      ["a", "await until(() => navigator.onLine); await wait(100); my.w.postMessage(0); return heard(1)"],
+    ],
+  },
+  ofWorker(
     "an error goes to the worker, its object and the page",
     'onerror = (message) => { postMessage("own " + message); }; onmessage = () => postMessage("lives"); throw new Error("x");',
     `my.w.onerror = (event) => see(["object", event.message, event.error]);
@@ -154,6 +204,18 @@ const shared: Probe[] = [
       share(`onconnect = (event) => event.source.postMessage([String(self), name === key, typeof postMessage, typeof document,
         typeof requestAnimationFrame, event.data, event.ports.length, event.source === event.ports[0]]);`),
     ],
+  },
+  {
+    name: "shared worker: FileReaderSync, and what it sends after close()",
+    steps: [
+      ["a", "my.channel = new BroadcastChannel(key); my.channel.onmessage = ({ data }) => see(data)"],
+      share(`onconnect = ({ ports: [port] }) => { const channel = new BroadcastChannel(key);
+        close(); channel.postMessage("broadcast"); port.postMessage([typeof FileReaderSync, "ononline" in self]); };`),
+    ],
+  },
+  {
+    name: "shared worker: a long task of the tab that has started it",
+    steps: [share(counter), ["b", join()], ["a", "stop"], ["b", ask], ["a", "resume"]],
   },
   {
     name: "shared worker: one for each URL and name",

@@ -158,11 +158,14 @@ async function ask(client: Client, call: Call, isRetry: boolean): Promise<Result
   const result = await new Promise<Result>((resolve) => {
     abort = () => resolve("error");
     signal?.addEventListener("abort", abort);
-    client.controller!.whenActivated(() => {
+    const fire = (): void => {
       const version = client.controller!;
       if (version.handlesFetch) new Attempt(client, version, call, resolve).fire(isRetry);
       else client.load.post("network", () => resolve("network"));
-    });
+    };
+    // The specification lets every request wait for the end of `activate`. In Chromium, only a navigation does.
+    if (call.mode === "navigate") client.controller!.whenActivated(fire);
+    else fire();
   });
   signal?.removeEventListener("abort", abort);
   signal?.throwIfAborted();

@@ -106,7 +106,7 @@ export class ServiceVersion {
     });
   }
 
-  /** Requests and syncs wait until the event `activate` has ended. */
+  /** Navigations and syncs wait until the event `activate` has ended. */
   whenActivated(work: () => void): void {
     if (this.state === "activating") this.afterActivation.push(work);
     else work();
@@ -186,6 +186,7 @@ export class ServiceVersion {
       script: this.script,
       events: ["install", "activate", "fetch", "message", "messageerror", "sync"],
       globals: (scope) => this.registration.globalsOf(this, scope),
+      isInstalled: () => this.state !== "parsed" && this.state !== "installing",
       onEvaluated: (failure) => failure && thread.end("failure"),
     });
     thread.onEnd.push(() => {
