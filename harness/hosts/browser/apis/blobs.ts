@@ -31,7 +31,7 @@ export function readBlobNow(blob: Blob): Buffer {
   blobChecks.get(blob)?.();
   const reader = (Reflect.get(blob, handleKey) as BlobHandle).getReader();
   const parts: Uint8Array[] = [];
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     hasMore = false;
     reader.pull((status, part) => {
       hasMore = status > 0;
