@@ -5,7 +5,7 @@
  */
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { bundleProgram } from "./bundle.ts";
@@ -90,6 +90,7 @@ if (flags.some((flag) => flag !== "--quick")) {
   console.error(`build: expected no argument or --quick, found: ${flags.join(" ")}`);
   process.exit(2);
 }
+mkdirSync("dist", { recursive: true });
 const hashes = hashSources(".");
 if (!existsSync("schema.json")) rmSync(completeStamp, { force: true });
 await runStage(programStamp, buildProgram);
