@@ -10,7 +10,11 @@ import type { Statement } from "./server.ts";
 
 const [longestText, longestWord, longestResult, maxWords] = [300, 60, 90, 30];
 
+/** Printable ASCII without spaces, which most words are. It is shown as it is. */
+const plainWord = /^[!-~]+$/;
+
 function wordText(word: string): string {
+  if (word.length <= longestWord && plainWord.test(word)) return word;
   const bytes = Buffer.from(word, "latin1");
   if (!isUtf8(bytes)) return `(${bytes.length} bytes)`;
   const text = cut(bytes.toString(), longestWord);

@@ -74,15 +74,19 @@ function send({ server, session, name }: Call, { all }: Given): Reply {
 
 const missing = ["struct", "coroutine", "loadstring", "load", "xpcall", "rawset", "getmetatable", "collectgarbage", "_G"];
 
-function globalsFor(call: Call, keys: string[], args: string[]): Table {
+/** The call of the script that runs. Scripts never overlap, and cannot change the global variables, so all share one table of those. */
+let current: Call | undefined;
+let sharedGlobals: Table | undefined;
+
+function makeGlobals(): Table {
   const redis = library(
     {
       call(given) {
-        const reply = send(call, given);
+        const reply = send(current!, given);
         if (errorOf(reply) !== undefined) throw new LuaError(toLua(reply));
         return toLua(reply);
       },
-      pcall: (given) => toLua(send(call, given)),
+      pcall: (given) => toLua(send(current!, given)),
       error_reply: (given) => toLua(error(given.string(0).replace(/^-/, "").replace(/^\S*$/, "ERR $&"))),
       status_reply: (given) => toLua(status(given.string(0))),
       sha1hex: (given) => sha1(given.string(0)),
@@ -93,7 +97,7 @@ function globalsFor(call: Call, keys: string[], args: string[]): Table {
     { LOG_DEBUG: 0, LOG_VERBOSE: 1, LOG_NOTICE: 2, LOG_WARNING: 3 },
   );
   const random = (given: Given): number => {
-    const [fraction, count] = [call.server.draw(2 ** 31) / 2 ** 31, given.all.length];
+    const [fraction, count] = [current!.server.draw(2 ** 31) / 2 ** 31, given.all.length];
     const low = count > 1 ? given.integer(0) : 1;
     return count === 0 ? fraction : low + Math.floor(fraction * (given.integer(count - 1) - low + 1));
   };
@@ -107,7 +111,7 @@ function globalsFor(call: Call, keys: string[], args: string[]): Table {
   for (const [name, table] of Object.entries(libraries)) {
     table.meta ??= library({ __index: (given) => notModelled(`${name}.${given.string(1)} in a script`) });
   }
-  const globals = library(base, { ...libraries, KEYS: new Table(keys), ARGV: new Table(args) });
+  const globals = library(base, libraries);
   globals.meta = library({
     __index: (given) =>
       missing.includes(given.string(1))
@@ -125,8 +129,11 @@ const evaluates = (isBySha: boolean): Command =>
     const sha = isBySha ? script.toLowerCase() : load(call, script);
     if (!call.server.scripts.has(sha)) refuseAs("NOSCRIPT No matching script. Please use EVAL.");
     Object.assign(running, { line: 0, steps: 0, depth: 0 });
+    current = call;
+    sharedGlobals ??= makeGlobals();
+    sharedGlobals.others.set("KEYS", new Table(words.slice(0, count))).set("ARGV", new Table(words.slice(count)));
     try {
-      return toReply(compiled.get(sha)!(globalsFor(call, words.slice(0, count), words.slice(count))));
+      return toReply(compiled.get(sha)!(sharedGlobals));
     } catch (thrown) {
       if (!(thrown instanceof LuaError)) throw thrown;
       const { value, line } = thrown;
@@ -134,6 +141,7 @@ const evaluates = (isBySha: boolean): Command =>
         `${value instanceof Table ? asString(value.get("err")) : `ERR ${asString(value)}`} script: ${sha}, on @user_script:${line}.`,
       );
     } finally {
+      current = undefined;
       call.session.db = call.db.index;
     }
   });

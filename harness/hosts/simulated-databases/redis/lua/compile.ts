@@ -30,8 +30,9 @@ function index({ globals }: Frame, base: Value, key: Value, what: (value: Value)
   for (let hops = 0; hops < 100; hops++) {
     if (typeof base === "string") base = globals.get("string");
     if (!(base instanceof Table)) fail(`attempt to index ${what(base)}`);
-    const [value, next] = [base.get(key), handler(base, "__index")];
-    if (value !== undefined || next === undefined) return value;
+    const value = base.get(key);
+    const next = value === undefined ? handler(base, "__index") : undefined;
+    if (next === undefined) return value;
     if (typeof next === "function") return next([base, key])[0];
     base = next;
   }
@@ -139,7 +140,10 @@ class Compiler {
           test: clause.type === "ElseClause" ? () => true : this.one(clause.condition),
           body: this.block(clause.body),
         }));
-        return (frame) => clauses.find(({ test }) => isTrue(test(frame)))?.body(frame);
+        return (frame) => {
+          for (const { test, body } of clauses) if (isTrue(test(frame))) return body(frame);
+          return undefined;
+        };
       }
       case "WhileStatement": {
         const [test, body] = [this.one(node.condition), this.block(node.body)];
@@ -242,7 +246,12 @@ class Compiler {
     closing.lastIndex = last ? endOf(last) : 0;
     const tail = last && (!closing.test(this.source) || closing.lastIndex === callEnd) ? this.many(last) : undefined;
     const singles = (tail ? nodes.slice(0, -1) : nodes).map((node) => this.one(node));
-    return (frame) => singles.map((one) => one(frame)).concat(tail?.(frame) ?? []);
+    return (frame) => {
+      const values: Value[] = [];
+      for (const one of singles) values.push(one(frame));
+      if (tail !== undefined) for (const value of tail(frame)) values.push(value);
+      return values;
+    };
   }
 
   private many(node: Expression): Get<Value[]> | undefined {
@@ -253,11 +262,12 @@ class Compiler {
     const args = this.list(node.type === "StringCallExpression" ? [node.argument] : [node.arguments].flat(), endOf(node));
     const method = base.type === "MemberExpression" && base.indexer === ":" ? this.place(base) : undefined;
     const [first, what] = [method ? method[0] : this.one(base), this.naming(base)];
+    const line = lineOf(node);
     return (frame) => {
       const value = first(frame);
       const callee = method ? index(frame, value, method[1](frame), method[2]) : value;
       const given = method ? [value, ...args(frame)] : args(frame);
-      running.line = lineOf(node);
+      running.line = line;
       return typeof callee === "function" ? callee(given) : invoke(callee, given, what(callee));
     };
   }
@@ -280,7 +290,8 @@ class Compiler {
         if (slot >= 0) return ({ cells }) => cells[slot]!.value;
         const [base, key, what] = this.place(node);
         return (frame) => {
-          const [table, name] = [base(frame), key(frame)];
+          const table = base(frame);
+          const name = key(frame);
           running.line = line;
           return index(frame, table, name, what);
         };
@@ -328,10 +339,12 @@ class Compiler {
         ];
         const [compute, compare] = [arithmetic[node.operator], comparisons[node.operator]];
         return (frame) => {
-          const [a, b] = [left(frame), right(frame)];
+          const a = left(frame);
+          const b = right(frame);
           running.line = line;
           if (compare) return compare(a, b);
-          const [x, y] = compute ? [asNumber(a), asNumber(b)] : [asString(a), asString(b)];
+          const x = compute ? asNumber(a) : asString(a);
+          const y = compute ? asNumber(b) : asString(b);
           if (x !== undefined && y !== undefined) return compute ? compute(x as number, y as number) : `${x}${y}`;
           fail(`attempt to ${compute ? "perform arithmetic on" : "concatenate"} ${x === undefined ? whatLeft(a) : whatRight(b)}`);
         };

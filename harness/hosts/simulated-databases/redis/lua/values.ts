@@ -29,10 +29,10 @@ export class Table {
   meta: Table | undefined;
   isReadOnly = false;
 
-  constructor(list: Value[] = [], named: Readonly<Record<string, Value>> = {}) {
+  constructor(list: Value[] = [], named?: Readonly<Record<string, Value>>) {
     this.list = list;
     while (list.length > 0 && list.at(-1) === undefined) list.pop();
-    for (const [key, value] of Object.entries(named)) this.others.set(key, value);
+    if (named !== undefined) for (const [key, value] of Object.entries(named)) this.others.set(key, value);
   }
 
   get(key: Value): Value {
