@@ -7,7 +7,7 @@ import { CacheEntry } from "../../common/disk-cache/entry.ts";
 import { pglite } from "./engine/pglite.ts";
 
 /** Raised when the same inputs give another value than before. */
-const format = 3;
+const format = 4;
 const blockBytes = 2_048;
 
 /** Returns what `make` gave for these inputs before, if the cache beside the package still has it and it `isValid`. Its buffers must not be changed. */
@@ -29,7 +29,7 @@ export async function cached<Value>(
   return value;
 }
 
-/** Buffers are kept as lists of blocks, because the three databases of a server and the memories of its backends are nearly the same. */
+/** Buffers are kept as lists of blocks, because the memories of a server's backends are nearly the same. */
 export function encode(value: unknown): Buffer {
   const numbers = new Map<string, number>();
   const writer = new (class extends DefaultSerializer {

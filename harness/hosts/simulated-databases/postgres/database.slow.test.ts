@@ -85,7 +85,7 @@ it("has the same files on every machine, wherever its image was built", () => {
   db.send("a", `${take(1)}; checkpoint`);
   const hash = createHash("sha256");
   for (const [path, bytes] of imageOfFiles(db.workshop.files).contents) hash.update(path).update(bytes);
-  expect(hash.digest("hex").slice(0, 16)).toMatchInlineSnapshot(`"1ab69f1d152cf77a"`);
+  expect(hash.digest("hex").slice(0, 16)).toMatchInlineSnapshot(`"e66d99e7dabc2ae0"`);
 });
 
 describe("time is virtual", () => {
@@ -200,6 +200,14 @@ describe("the status cache of a store", () => {
     expect(cached.read()).toEqual(cached.read());
     expect(ask.mock.calls).toEqual([["SELECT (SELECT last_value || ', ' || is_called FROM public.u)"]]);
   });
+});
+
+it.each(["template template1", "template template0", "strategy file_copy"])("CREATE DATABASE %s copies no tables", (how) => {
+  const db = fresh();
+  const before = imageOfFiles(db.workshop.files).contents.size;
+  expect(db.send("a", `create database shop ${how}`)).toBe("a: CREATE DATABASE");
+  expect(imageOfFiles(db.workshop.files).contents.size - before).toBeLessThan(10);
+  expect(db.send("a", "create database shop")).toBe("a: ERROR 42P04");
 });
 
 it("skipping free memory changes no response, repeats exactly, and leaves nothing for the next server", () => {

@@ -12,7 +12,7 @@ import { workshopMs } from "./workshop.ts";
 
 interface Packed {
   readonly folders: readonly string[];
-  /** Each file has the number of its contents, because the three databases of a new server are nearly the same. */
+  /** Each file has the number of its contents, because many files are equal. */
   readonly files: readonly (readonly [path: string, contents: number])[];
   readonly contents: readonly string[];
 }
@@ -52,6 +52,20 @@ const initdb = `
     parentPort.postMessage(below(""));
   });`;
 
+/** A file of a table or an index in template1 or template0, with its file node. */
+const ofTemplate = /^\/base\/[14]\/(\d\w*)$/;
+const fileNodeOfPgClass = "1259";
+
+/**
+ * Every client reaches the database "postgres", so the tables of another one are never read. CREATE DATABASE copies those that the
+ * template's pg_class lists, which would take 7 MB of disk writes in each run of an app that creates its database. So the list is empty.
+ */
+function withEmptyTemplates(path: string, bytes: Uint8Array): [string, Buffer][] {
+  const fileNode = ofTemplate.exec(path)?.[1];
+  if (fileNode === undefined) return [[dataFolder + path, Buffer.from(bytes)]];
+  return fileNode === fileNodeOfPgClass ? [[dataFolder + path, Buffer.alloc(0)]] : [];
+}
+
 /** The data folder of a new server, packed. */
 export function newImage(folder: string): Promise<string> {
   return cached(folder, "initdb", async () => {
@@ -60,9 +74,7 @@ export function newImage(folder: string): Promise<string> {
       await once(worker, "online");
       const [found] = (await withLateTierUp(() => once(worker, "message"))) as [[path: string, bytes?: Uint8Array][]];
       const folders = found.flatMap(([path, bytes]) => (bytes === undefined ? [dataFolder + path] : []));
-      const files = found.flatMap(([path, bytes]) =>
-        bytes === undefined ? [] : [[dataFolder + path, Buffer.from(bytes)] as const],
-      );
+      const files = found.flatMap(([path, bytes]) => (bytes === undefined ? [] : withEmptyTemplates(path, bytes)));
       return packImage(imageOf([...usualFolders, ...folders], files));
     } finally {
       await worker.terminate();
