@@ -156,16 +156,17 @@ export class Session implements Listener {
   private state(outcome: Partial<Statement>): void {
     const { text, verb, clauses } = this.reader;
     if (text === undefined) return;
-    const tables = [...this.backend!.tables];
-    const [reads, writes] = [false, true].map((wanted) => tables.flatMap(([name, writes]) => (writes === wanted ? [name] : [])));
+    const reads: string[] = [];
+    const writes: string[] = [];
+    for (const [name, isWritten] of this.backend!.tables) (isWritten ? writes : reads).push(name);
     this.client.statement({
       language: "sql",
       verb,
       text,
       ...(clauses && { clauses }),
       ...outcome,
-      ...(reads!.length === 0 ? {} : { reads: reads! }),
-      ...(writes!.length === 0 ? {} : { writes: writes! }),
+      ...(reads.length === 0 ? {} : { reads }),
+      ...(writes.length === 0 ? {} : { writes }),
     });
   }
 

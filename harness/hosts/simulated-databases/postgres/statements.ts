@@ -27,6 +27,25 @@ interface Parsed {
 
 const unknownStatement: Parsed = { text: "", clauses: undefined };
 
+/** Most clients send the same few texts again and again. Those with values in them may all differ, so the cache is bounded. */
+const parsedTexts = new Map<string, Parsed>();
+const [maxCachedTexts, longestCachedText] = [1_000, 10_000];
+
+function parse(sql: string): Parsed {
+  const known = parsedTexts.get(sql);
+  if (known !== undefined) return known;
+  const text = sql
+    .slice(0, maxLeadingComments)
+    .replace(/^(?:\s*--.*\n)+/, "")
+    .slice(0, 4 * longestText)
+    .replace(/\s+/g, " ")
+    .trim();
+  const parsed = { text, clauses: clausesOf(sql, "postgres") };
+  if (parsedTexts.size === maxCachedTexts) parsedTexts.clear();
+  if (sql.length <= longestCachedText) parsedTexts.set(sql, parsed);
+  return parsed;
+}
+
 export class StatementReader {
   /** The statement that the backend has been given, with its parameters filled in. */
   text: string | undefined;
@@ -56,18 +75,14 @@ export class StatementReader {
     const letter = letterOf(whole);
     if (!"QPBE".includes(letter)) return;
     const [first = "", second = ""] = stringsOf(whole, 2);
-    const tidy = (sql: string): string =>
-      sql
-        .slice(0, maxLeadingComments)
-        .replace(/^(?:\s*--.*\n)+/, "")
-        .slice(0, 4 * longestText)
-        .replace(/\s+/g, " ")
-        .trim();
-    if (letter === "Q") [this.text, this.clauses] = [cut(tidy(first), longestText), clausesOf(first, "postgres")];
-    else if (letter === "E") ({ text: this.text, clauses: this.clauses } = this.portals.get(first) ?? unknownStatement);
+    if (letter === "Q") {
+      const { text, clauses } = parse(first);
+      [this.text, this.clauses] = [cut(text, longestText), clauses];
+    } else if (letter === "E") ({ text: this.text, clauses: this.clauses } = this.portals.get(first) ?? unknownStatement);
     else if (letter === "P") {
-      this.lastParsed = tidy(second);
-      this.prepared.set(first, { text: this.lastParsed, clauses: clausesOf(second, "postgres") });
+      const parsed = parse(second);
+      this.lastParsed = parsed.text;
+      this.prepared.set(first, parsed);
     } else {
       const formats = whole.indexOf(0, whole.indexOf(0, 5) + 1) + 1;
       const values = formats + 2 > whole.length ? [] : valuesAt(whole, formats + 2 + 2 * whole.readUInt16BE(formats));

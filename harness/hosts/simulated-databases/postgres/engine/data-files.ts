@@ -27,6 +27,13 @@ export function startOfSegment(path: string): number | undefined {
   return low === undefined ? undefined : Number.parseInt(high!, 16) * 2 ** 32 + Number.parseInt(low, 16) * walSegmentBytes;
 }
 
+/** The length of `bytes` without the zeros at their end. */
+function lengthWithoutZeros(bytes: Buffer): number {
+  let { length } = bytes;
+  while (length > 0 && bytes[length - 1] === 0) length--;
+  return length;
+}
+
 export class DataFiles {
   readonly changes = new ChangedFiles();
   private readonly files: Files;
@@ -77,7 +84,7 @@ export class DataFiles {
     this.changes.noteWrite(path);
     const start = startOfSegment(path);
     // The last page is written whole, with zeros after the last record.
-    if (start !== undefined) this.walEnd = Math.max(this.walEnd, start + at + bytes.findLastIndex((byte) => byte !== 0) + 1);
+    if (start !== undefined) this.walEnd = Math.max(this.walEnd, start + at + lengthWithoutZeros(bytes));
   }
 
   truncate(file: Entry, size: number): void {

@@ -178,8 +178,10 @@ export class Postmaster {
 
   /** When the next timer of a backend is due, by the stopwatch. */
   get nextMs(): number {
-    const times = [...this.listeners.keys()].flatMap(({ alarmMs, wait }) => (wait?.forInput ? [] : [alarmMs, wait?.untilMs]));
-    return Math.min(...times.filter((ms) => ms !== undefined));
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const { alarmMs, wait } of this.listeners.keys())
+      if (!wait?.forInput) nextMs = Math.min(nextMs, alarmMs ?? nextMs, wait?.untilMs ?? nextMs);
+    return nextMs;
   }
 
   /** Lets one backend go on that has a reason to. False if there is none. */

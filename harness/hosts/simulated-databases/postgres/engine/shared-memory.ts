@@ -113,7 +113,7 @@ export class SharedMemory {
 
   /** Whether another process has signalled this one. Its kill() goes nowhere, but it has set a flag first. */
   isSignalled(slot: number): boolean {
-    const from = (slot + signalFlags.at) >> 2;
-    return this.memory.ints.subarray(from, from + signalFlags.count).some((flag) => flag !== 0);
+    for (let i = 0; i < signalFlags.count; i++) if (this.memory.int(slot + signalFlags.at + 4 * i) !== 0) return true;
+    return false;
   }
 }

@@ -25,7 +25,7 @@ export interface Caller {
   readonly memory: Memory;
   descriptors(): Map<number, Descriptor>;
   files(): DataFiles;
-  /** Writes a result into memory. */
+  /** Copies a result into memory. */
   give(at: number, bytes: Uint8Array): void;
   random(count: number): Uint8Array;
   /** What it writes to its standard output or error. */
@@ -59,8 +59,18 @@ export function standardStreams(): Map<number, Descriptor> {
   return new Map([0, 1, 2].map((fd) => [fd, { path: fd === 0 ? "/dev/null" : "/dev/stderr", flags: 0, position: 0 }]));
 }
 
-const int32 = (value: number): Uint8Array => new Uint8Array(Int32Array.of(value).buffer);
-export const int64 = (value: bigint): Uint8Array => new Uint8Array(BigInt64Array.of(value).buffer);
+/** Allocating an ArrayBuffer takes longer than most system calls. So the bytes of an integer are valid only until the next one is made. */
+const [fourBytes, eightBytes] = [Buffer.alloc(4), Buffer.alloc(8)];
+
+function int32(value: number): Uint8Array {
+  fourBytes.writeInt32LE(value);
+  return fourBytes;
+}
+
+export function int64(value: bigint): Uint8Array {
+  eightBytes.writeBigInt64LE(value);
+  return eightBytes;
+}
 
 function fail(code: keyof typeof errorNumbers): never {
   throw new FileError(code);
@@ -78,11 +88,12 @@ export function fileCalls(caller: Caller): Record<string, Import> {
     caller.descriptors().set(fd, descriptor);
     return fd;
   };
-  const vectors = (at: number, count: number): Buffer[] =>
-    Array.from({ length: count }, (_, i) => {
-      const from = memory.int(at + 8 * i);
-      return memory.bytes.subarray(from, from + memory.int(at + 8 * i + 4));
-    });
+  const vectors = (list: number, count: number): Buffer[] => {
+    const found: Buffer[] = [];
+    for (let at = list; found.length < count; at += 8)
+      found.push(memory.bytes.subarray(memory.int(at), memory.int(at) + memory.int(at + 4)));
+    return found;
+  };
 
   const read = (fd: number, list: number, count: number, position: number, result: number): number => {
     const { path, entry } = opened(fd);
