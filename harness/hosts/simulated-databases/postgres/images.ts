@@ -7,7 +7,6 @@ import { usualFolders } from "../../machine/disk/folders.ts";
 import { type Image, imageOf } from "../../machine/disk/image.ts";
 import { cached } from "./cache.ts";
 import { dataFolder } from "./engine/data-files.ts";
-import { withLateTierUp } from "./engine/tiering.ts";
 import { workshopMs } from "./workshop.ts";
 
 interface Packed {
@@ -71,8 +70,7 @@ export function newImage(folder: string): Promise<string> {
   return cached(folder, "initdb", async () => {
     const worker = new Worker(initdb, { eval: true, execArgv: [], workerData: { folder, now: workshopMs } });
     try {
-      await once(worker, "online");
-      const [found] = (await withLateTierUp(() => once(worker, "message"))) as [[path: string, bytes?: Uint8Array][]];
+      const [found] = (await once(worker, "message")) as [[path: string, bytes?: Uint8Array][]];
       const folders = found.flatMap(([path, bytes]) => (bytes === undefined ? [dataFolder + path] : []));
       const files = found.flatMap(([path, bytes]) => (bytes === undefined ? [] : withEmptyTemplates(path, bytes)));
       return packImage(imageOf([...usualFolders, ...folders], files));

@@ -10,7 +10,6 @@ import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { webAssembly } from "../../../nodejs/builtins/webassembly.ts";
 import { findEngine, moduleFolders } from "../../engine-package.ts";
-import { withLateTierUp } from "./tiering.ts";
 
 export const pglite = {
   name: "@electric-sql/pglite",
@@ -120,27 +119,25 @@ export async function instantiate(
     default(options: object): Promise<Emscripten>;
   };
   let instance: { readonly exports: object } | undefined;
-  const runtime = await withLateTierUp(() =>
-    create({
-      thisProgram: "/pglite/bin/postgres",
-      noExitRuntime: true,
-      wasmMemory: memory,
-      getPreloadedPackage: () => new Uint8Array(readFileSync(join(folder, "pglite.data"))).buffer,
-      preRun: [({ ENV }: Emscripten) => Object.assign(ENV, environment)],
-      instantiateWasm(imports: Imports, done: (instance: object, module: object) => void) {
-        for (const space of new Set([imports["env"]!, imports["wasi_snapshot_preview1"]!])) {
-          for (const [name, own] of Object.entries(space)) {
-            const ours = typeof own === "function" ? replace(name, own as Import) : undefined;
-            // Emscripten keeps a function's signature as its property.
-            if (ours !== undefined) space[name] = Object.assign(ours, own);
-          }
+  const runtime = await create({
+    thisProgram: "/pglite/bin/postgres",
+    noExitRuntime: true,
+    wasmMemory: memory,
+    getPreloadedPackage: () => new Uint8Array(readFileSync(join(folder, "pglite.data"))).buffer,
+    preRun: [({ ENV }: Emscripten) => Object.assign(ENV, environment)],
+    instantiateWasm(imports: Imports, done: (instance: object, module: object) => void) {
+      for (const space of new Set([imports["env"]!, imports["wasi_snapshot_preview1"]!])) {
+        for (const [name, own] of Object.entries(space)) {
+          const ours = typeof own === "function" ? replace(name, own as Import) : undefined;
+          // Emscripten keeps a function's signature as its property.
+          if (ours !== undefined) space[name] = Object.assign(ours, own);
         }
-        const module = new webAssembly.Module(readFileSync(join(folder, "pglite.wasm")));
-        instance = new webAssembly.Instance(module, imports);
-        done(instance, module);
-      },
-    }),
-  );
+      }
+      const module = new webAssembly.Module(readFileSync(join(folder, "pglite.wasm")));
+      instance = new webAssembly.Instance(module, imports);
+      done(instance, module);
+    },
+  });
   const exports = instance!.exports as unknown as Exports;
   const files = new Map(filesBelow(runtime, "/pglite"));
   return {
