@@ -20,6 +20,8 @@ const cacheFile = `${bundle}.${cachedDataVersionTag().toString(16)}-${isMainThre
 /** The code has the bundle's path in it, which stack traces would show after the package was moved or copied. */
 const place = Buffer.from(bundle).toString("base64");
 
+/** The major version in `engines` of package.json. */
+const oldestNode = 26;
 /** The exit status for an error in a file or on the command line. */
 const errorStatus = 2;
 /** V8 drops the compiled code of functions that have not run for a while. Code that is saved later than this lacks most of the start-up. */
@@ -32,8 +34,9 @@ const provided = new Map<string, unknown>();
 let entries: Readonly<Record<string, () => object>> | undefined;
 let saveAtEnd = (): void => {};
 
-/** The exports of an entry point, by its source. */
+/** The exports of an entry point, by its source. @throws Error if this Node.js is too old */
 export function load(source: string): object {
+  requireSupportedNode(source);
   entries ??= evaluate(useOf(source));
   return entries[source]!();
 }
@@ -46,6 +49,16 @@ export function provide(name: string, module: unknown): void {
 /** For a worker, which gets no event when it ends. Does nothing when the cache has its code already. */
 export function saveCodeCache(): void {
   saveAtEnd();
+}
+
+/** On an older Node.js, the bundle would fail at its first use of a newer feature, which may be in the middle of a campaign. */
+function requireSupportedNode(source: string): void {
+  if (Number.parseInt(process.versions.node, 10) >= oldestNode) return;
+  const found = `found ${process.versions.node} at ${process.execPath}`;
+  const sentence = `seedquake needs Node.js ${oldestNode} or newer, but ${found}; install it from https://nodejs.org`;
+  if (basename(source) !== "cli.ts") throw new Error(sentence);
+  console.error(sentence);
+  process.exit(errorStatus);
 }
 
 /** What this process is for: "run", "check", "vitest". Each use needs other parts of the bundle. */
