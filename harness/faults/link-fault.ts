@@ -2,7 +2,6 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
-import { merge } from "../sim/core/merge.ts";
 import type { FaultId, FaultTarget, Link } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import {
@@ -85,7 +84,7 @@ export function linkFault<const W extends string, Item extends object, Own exten
       const all = generateLinks(item[word], item, cluster);
       const generated = item.message === undefined ? all : all.map((links) => ({ ...links, ...filterOf(item) }));
       if (kind.draw === undefined) return generated as fc.Arbitrary<Links & Own>;
-      return fc.tuple(generated, kind.draw(item)).map(([links, own]) => merge(links, own));
+      return fc.tuple(generated, kind.draw(item)).map(([links, own]) => ({ ...links, ...own }));
     },
     explicit(params) {
       const { links, own } = splitParams<Own>(params);

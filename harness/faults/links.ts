@@ -3,7 +3,6 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import { merge } from "../sim/core/merge.ts";
 import type { FaultTarget, Link } from "../sim/model/fault-target.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Cluster, Params, Problem } from "./fault.ts";
@@ -126,7 +125,7 @@ export function generateLinks(value: Target, item: LinkItem, cluster: Cluster): 
   const written = writtenLinks(value);
   if (written !== undefined) return fc.constant({ links: requireValid(resolveLinks(written, cluster)) });
   const rest = { direction: item.direction ?? "both", clients: item.clients !== "keep" };
-  return generateTarget(value, cluster).map((chosen) => merge(chosen, rest));
+  return generateTarget(value, cluster).map((chosen) => ({ ...chosen, ...rest }));
 }
 
 /** The value of the fault word, and the options beside it, that mean these links. */

@@ -3,7 +3,6 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import { merge } from "../sim/core/merge.ts";
 import type { FaultId, FaultTarget } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import {
@@ -115,9 +114,9 @@ export function nodeFault<const W extends string, Item extends object = object, 
     draw(item, cluster) {
       const arbitrary = generateTargets(item[word], cluster);
       if (kind.generateFor !== undefined)
-        return arbitrary.chain((chosen) => kind.generateFor!(item, cluster, chosen).map((own) => merge(chosen, own)));
+        return arbitrary.chain((chosen) => kind.generateFor!(item, cluster, chosen).map((own) => ({ ...chosen, ...own })));
       if (kind.draw === undefined) return arbitrary as fc.Arbitrary<Chosen & Own>;
-      return fc.tuple(arbitrary, kind.draw(item, cluster)).map(([chosen, own]) => merge(chosen, own));
+      return fc.tuple(arbitrary, kind.draw(item, cluster)).map(([chosen, own]) => ({ ...chosen, ...own }));
     },
     explicit(params) {
       const { chosen, own } = split(params);

@@ -38,6 +38,7 @@ export function classOf(observation: Observation, allow: readonly Allowance[] = 
 /** The narrowest entry that accepts an observation in every run. */
 export function allowanceFor({ code, place, item }: Observation): Allowance {
   if (place !== undefined) return { code, at: withoutFolder(place) };
+  // Users paste this entry, and `RegExp.escape` would write "a b" as "\x61\x20b".
   return item === undefined ? { code } : { code, matching: escapeRegExp(item) };
 }
 

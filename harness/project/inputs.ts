@@ -2,7 +2,6 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, parse, relative, resolve, sep } from "node:path";
-import escapeRegExp from "escape-string-regexp";
 import { ourCacheFolder } from "../hosts/common/cache.ts";
 import { readsOutside } from "../hosts/common/inputs.ts";
 import { ancestorsOf, isTooWide, realPathOf, reportFolders } from "../hosts/common/paths.ts";
@@ -93,7 +92,7 @@ function namesakesOf(file: string): InputPath[] {
   const { dir, name } = parse(file);
   const stems = name === "index" ? [join(dir, name), dir] : [join(dir, name)];
   return stems.map((stem) => {
-    const pattern = `^${escapeRegExp(basename(stem))}\\.[jt]sx?$`;
+    const pattern = `^${RegExp.escape(basename(stem))}\\.[jt]sx?$`;
     return { path: dirname(stem), pattern, isShallow: true, mayBeUntracked: true };
   });
 }

@@ -164,7 +164,7 @@ function keepForeignFiles(from: string, to: string): void {
   for (const path of foreign) {
     let target = join(to, path);
     for (let i = 1; lstatSync(target, { throwIfNoEntry: false }) !== undefined; i++) target = join(to, `${path}.${i}`);
-    makeFolders(dirname(target));
+    mkdirSync(dirname(target), { recursive: true });
     renameSync(join(from, path), target);
   }
 }
@@ -240,21 +240,9 @@ function isFolder(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** Replaces mkdirSync with `recursive`, which hangs where folders cannot be created (in /proc, on Node 20). */
-function makeFolders(path: string): void {
-  if (isFolder(path)) return;
-  if (!existsSync(dirname(path))) makeFolders(dirname(path));
-  try {
-    mkdirSync(path);
-  } catch (error) {
-    // Another process may have created it in the meantime.
-    if (!isFolder(path)) throw error;
-  }
-}
-
 function makeFolder(outDir: string, option?: string): string {
   const root = resolve(outDir);
-  attempt(`The reports folder "${outDir}"`, () => makeFolders(root), option);
+  attempt(`The reports folder "${outDir}"`, () => mkdirSync(root, { recursive: true }), option);
   return root;
 }
 
@@ -336,7 +324,7 @@ function stageOwnFile(root: string, file: string, text: string, staged: StagedEn
 function stageCoverage(folder: string, campaign: Campaign, setting: Setting, staged: StagedEntry[]): void {
   const page = partOf(setting, `${basename(folder)}/${coverageFiles.page}`, () => coveragePage(campaign, setting));
   if (page === undefined) return;
-  makeFolders(folder);
+  mkdirSync(folder, { recursive: true });
   stageOwnFile(folder, coverageFiles.page, page, staged);
   stageOwnFile(folder, coverageFiles.profile, coverageProfile(campaign.codeCoverage!), staged);
 }

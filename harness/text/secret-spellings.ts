@@ -1,6 +1,5 @@
 /** The parts of a secret value, and the ways in which programs write them. */
 
-import escapeStringRegexp from "escape-string-regexp";
 import { credentialsIn, isCredential } from "./credentials.ts";
 import { inHex, shortestOther } from "./encodings.ts";
 import { looksGenerated } from "./ordinary-values.ts";
@@ -26,7 +25,7 @@ export function escapedPattern(secret: string): RegExp | undefined {
     const hex = anyCase(code.toString(16));
     const bytes = anyCase(inHex(sign)).replace(/(?:\d|\[..\]){2}/g, "(?:%(?:25)?|\\\\+x)$&");
     const name = namedEntities[sign] ?? "[A-Za-z]{2,8}";
-    const own = sign === "'" ? "'(?:\\\\+''|'+)?" : sign === " " ? "[ +]" : escapeStringRegexp(sign);
+    const own = sign === "'" ? "'(?:\\\\+''|'+)?" : sign === " " ? "[ +]" : RegExp.escape(sign);
     const letter = Object.hasOwn(letterEscapes, sign) ? `|\\\\+${letterEscapes[sign]}` : "";
     return `(?:&(?:amp;)?(?:#0*${code}|#[xX]0*${hex}|${name});|\\\\+u0*${hex}|${bytes}${letter}|\\\\{0,8}${own})`;
   });

@@ -11,7 +11,6 @@
  * - to the console and the reports, for what does not come from a run, such as a scenario's own settings (`project/output-mask.ts`).
  */
 
-import escapeStringRegexp from "escape-string-regexp";
 import { kindOfName, variableNameFor } from "./credential-names.ts";
 import { printedCredentialsIn, type Variables } from "./credentials.ts";
 import { encodings } from "./encodings.ts";
@@ -96,7 +95,7 @@ export class Secrets {
         for (const part of split(name, value)) this.add(name, `${id}${part.suffix}`, part, names);
     this.escaped.sort((a, b) => b.length - a.length);
     const ordered = [...this.spellings.keys()].sort((a, b) => b.length - a.length);
-    const anyOf = (texts: readonly string[]): string => [...new Set(texts)].map(escapeStringRegexp).join("|") || "(?!)";
+    const anyOf = (texts: readonly string[]): string => [...new Set(texts)].map(RegExp.escape).join("|") || "(?!)";
     this.pattern = new RegExp(anyOf(ordered), "g");
     this.cuttable = ordered.filter((text) => this.spellings.get(text)!.ordinary === undefined);
     this.edges = new RegExp(
@@ -212,7 +211,7 @@ export function withNames(masked: string, names: readonly string[], mask: Mask):
   for (const name of names) {
     const garbled = mask(name);
     if (garbled === name || /^\$\w+$/.test(garbled)) continue;
-    text = text.replace(new RegExp(`(?<!\\w)${escapeStringRegexp(garbled)}(?!\\w)`, "g"), () => name);
+    text = text.replace(new RegExp(`(?<!\\w)${RegExp.escape(garbled)}(?!\\w)`, "g"), () => name);
   }
   return text;
 }

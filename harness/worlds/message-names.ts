@@ -48,7 +48,7 @@ export function findNamingField(messages: readonly unknown[], trace: readonly Tr
   );
   return [...new Set(all.slice(0, 10).flatMap(Object.keys))].filter(isCommon).find((field) => {
     const words = new Set(all.map((one) => one[field]).filter(isWord));
-    return words.size > 1 && ![...words].some((word) => data.has(word));
+    return words.size > 1 && words.isDisjointFrom(data);
   });
 }
 

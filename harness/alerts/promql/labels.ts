@@ -1,7 +1,5 @@
 /** The labels of a series. They are never changed, so what is derived from them is worked out once. */
 
-import escapeRegExp from "escape-string-regexp";
-
 /** The metric's name is the label `__name__`. No value is empty: an empty label equals a missing one. */
 export type Labels = Readonly<Record<string, string>>;
 
@@ -95,7 +93,7 @@ export function goRegExp(pattern: string, wrap: (source: string) => string, flag
   let ignoresCase = false;
   const parts = /\\Q(.*?)(?:\\E|$)|\\[1-9]|\\.|\[:(\w+):\]|\(\?P<|\(\?<?[=!]|\(\?([imsU-]+)([:)])/gs;
   const source = pattern.replace(parts, (part, quoted?: string, posix?: string, modes?: string, end?: string) => {
-    if (quoted !== undefined) return escapeRegExp(quoted);
+    if (quoted !== undefined) return RegExp.escape(quoted);
     if (posix !== undefined) return posixClasses[posix] ?? part;
     if (/^\\[1-9]|^\(\?<?[=!]/.test(part)) throw new SyntaxError(`Go has no ${part}`);
     if (modes === undefined) return part === "(?P<" ? "(?<" : (otherEscapes[part] ?? part);

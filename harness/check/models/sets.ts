@@ -69,5 +69,5 @@ function describeSetOperation(input: SetInput, output: unknown): string {
 }
 
 function hasSameElements(some: ReadonlySet<string>, state: ReadonlySet<string>): boolean {
-  return some.size === state.size && [...some].every((element) => state.has(element));
+  return some.size === state.size && some.isSubsetOf(state);
 }

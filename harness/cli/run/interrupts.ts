@@ -13,10 +13,7 @@ export interface Interrupts {
 
 export function catchInterrupts(doing = "finishing the current runs and writing the reports", onFirst?: () => void): Interrupts {
   let count = 0;
-  let resolveFirst: () => void;
-  const first = new Promise<void>((resolve) => {
-    resolveFirst = resolve;
-  });
+  const { promise: first, resolve: resolveFirst } = Promise.withResolvers<void>();
   const interrupt = (): void => {
     if (++count > 1) process.exit(exit.interrupted);
     complain(`interrupted: ${doing} (press Ctrl-C again to stop at once)`, "interrupted");

@@ -6,7 +6,6 @@ import { existsSync, type FSWatcher, readdirSync, realpathSync, statSync, watch 
 import { basename, dirname, join, resolve } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import escapeRegExp from "escape-string-regexp";
 import { ancestorsOf, isWithin, realPathOf, reportFolders } from "../../hosts/common/paths.ts";
 import { covers, type InputsByFile, inputsOf, isOutput } from "../../project/inputs.ts";
 import { type InputPath, type Inputs, joinInputs } from "../../scenario/inputs.ts";
@@ -80,7 +79,7 @@ export function withLinks(inputs: Inputs, links: readonly string[]): Inputs {
     if (inputs.paths.some((input) => isWithin(link, input.path) && covers(input, link))) return [{ path: target }];
     if (!inputs.paths.some((input) => covers(input, target))) return [];
     // Only the folder of a link reports that it has another target.
-    const pattern = `^${escapeRegExp(basename(link))}$`;
+    const pattern = `^${RegExp.escape(basename(link))}$`;
     return [{ path: dirname(link), pattern, isShallow: true }];
   });
   return joinInputs([inputs, { paths }]);

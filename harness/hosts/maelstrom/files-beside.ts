@@ -2,7 +2,6 @@
 
 import { accessSync, constants, readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
-import escapeRegExp from "escape-string-regexp";
 import { isEnvFile } from "../common/env-files.ts";
 
 const maxFiles = 1_000;
@@ -49,7 +48,7 @@ export function filesOfPackage(directory: string): string[] {
 
 /** Whether the name is a string in the code, or a component of a path there. */
 function isNamedIn(code: string, name: string): boolean {
-  return new RegExp(`["'\`/]${escapeRegExp(name)}["'\`/\\\\]`).test(code);
+  return new RegExp(`["'\`/]${RegExp.escape(name)}["'\`/\\\\]`).test(code);
 }
 
 function readableStats(path: string): Stats | undefined {

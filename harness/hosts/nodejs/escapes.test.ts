@@ -70,7 +70,7 @@ describe("what cannot be simulated", () => {
   it("leaves no builtin of Node that reaches the machine unnoticed", async () => {
     const reached = ["fs", "net", "child_process", "dgram", "worker_threads", "http2", "tls", "https", "dns"];
     const [same] = await says(({ require }) => {
-      const real = reached.filter((name) => require(name) === realProcess.getBuiltinModule?.(name as "fs"));
+      const real = reached.filter((name) => require(name) === realProcess.getBuiltinModule(name as "fs"));
       return `real: ${real.join()}`;
     });
     expect(same).toBe("real: ");

@@ -4,8 +4,7 @@
  * it.
  */
 
-import { type AsyncHook, AsyncResource, createHook } from "node:async_hooks";
-import { promiseHooks } from "node:v8";
+import { AsyncResource, createHook } from "node:async_hooks";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { AppProcess } from "./app-process.ts";
 import { lineNow } from "./places.ts";
@@ -62,35 +61,16 @@ export function permit<T>(work: () => T): T {
 /** Watches the processes until the returned function is called. */
 export function watchEscapes(running: () => AppProcess | undefined): () => void {
   const hook = createHook({
+    // Otherwise Node would call three functions for each promise.
+    trackPromises: false,
     init(_id, type, _trigger, resource) {
-      if (type === "PROMISE" || permits > 0 || !(Object.hasOwn(escapes, type) || isCryptoJob(type))) return;
+      if (permits > 0 || !(Object.hasOwn(escapes, type) || isCryptoJob(type))) return;
       // A package names its own resources, such as UNDICI_REQUEST, and they do no work by themselves.
       if (resource instanceof AsyncResource) return;
       const proc = running();
       if (proc !== undefined && !proc.dead) proc.host.escaped(new EscapeError(type, lineNow() ?? proc.origin));
     },
   });
-  enableWithoutPromises(hook);
+  hook.enable();
   return () => void hook.disable();
-}
-
-/**
- * Any enabled hook makes Node call three functions for each promise. Node 20 and 22 have no option against that, so Node is kept from
- * installing them. A hook that needs them, such as that of an AsyncLocalStorage, keeps them or installs them again.
- */
-function enableWithoutPromises(hook: AsyncHook): void {
-  const install = promiseHooks.createHook;
-  let areNeeded = false;
-  try {
-    promiseHooks.createHook = (callbacks) => {
-      areNeeded ||= callbacks.init !== undefined;
-      return areNeeded ? install(callbacks) : () => {};
-    };
-    // An empty hook shows what the hooks that are already enabled need.
-    createHook({}).enable().disable();
-    if (!areNeeded) promiseHooks.createHook = () => () => {};
-    hook.enable();
-  } finally {
-    promiseHooks.createHook = install;
-  }
 }

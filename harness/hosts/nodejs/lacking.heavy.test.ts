@@ -126,9 +126,9 @@ describe("a run", () => {
     expect(await outcomeOf(program)).toEqual(named(api));
   });
 
-  it("blames the use of navigator on the program only if the running Node.js lacks it too", async () => {
+  it("does not blame the use of navigator on the program, because Node.js has it", async () => {
     const outcome = await outcomeOf({ serving: "const cores = navigator.hardwareConcurrency;" });
-    expect(outcome).toMatchObject("navigator" in globalThis ? named("the global navigator") : { verdict: "invalid" });
+    expect(outcome).toMatchObject(named("the global navigator"));
   });
 
   it("passes after feature tests, a polyfill, and a call that a package tries while it loads", async () => {

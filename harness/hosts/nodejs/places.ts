@@ -4,7 +4,6 @@ import { type AsyncHook, createHook, executionAsyncResource } from "node:async_h
 import { Module, SourceMap } from "node:module";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
-import escapeRegExp from "escape-string-regexp";
 import { captureStack, findSitesWith, formatLine, stackOf } from "../../sim/contract/sites.ts";
 import type { EventLoop } from "../machine/loop.ts";
 import { attributeWork, withInput } from "./diagnostics/attribution.ts";
@@ -323,7 +322,7 @@ function writtenAt(file: string, line: number, column: number): { file: string; 
  * hook.
  */
 export function lineOfAssignment(key: string | symbol): { readonly text: string; readonly isPackage: boolean } | undefined {
-  const name = escapeRegExp(typeof key === "string" ? key : (key.description ?? ""));
+  const name = RegExp.escape(typeof key === "string" ? key : (key.description ?? ""));
   const pattern = new RegExp(
     typeof key === "string"
       ? `(?<![\\w$]|(?:var|let|const) )${name}(?:["']\\])? ?(?:\\?\\?|\\|\\|)?=(?![=>])|, ?["']${name}["'],`

@@ -46,9 +46,7 @@ function findWrappers(trace: readonly TraceRecord[]): ReadonlySet<string> {
   // Long lists of callers are cut short, so one that begins with the other may be the same.
   const isWrapper = (ways: readonly (readonly [callers: string, texts: ReadonlySet<string>])[]): boolean =>
     ways.some(([one, own]) =>
-      ways.some(
-        ([other, theirs]) => !one.startsWith(other) && !other.startsWith(one) && ![...own].some((text) => theirs.has(text)),
-      ),
+      ways.some(([other, theirs]) => !one.startsWith(other) && !other.startsWith(one) && own.isDisjointFrom(theirs)),
     );
   return new Set([...statements].flatMap(([call, byCallers]) => (isWrapper([...byCallers]) ? [call] : [])));
 }

@@ -6,7 +6,6 @@
 import type { Params, PlannedFault } from "../../faults/fault.ts";
 import { formatLink, type Links, splitParams } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
-import { merge } from "../../sim/core/merge.ts";
 import type { FaultItem, Scenario } from "../../worlds/scenario.ts";
 import { generateMoment } from "../common/census.ts";
 import type { Chance } from "../common/chance.ts";
@@ -103,7 +102,7 @@ function delayMessage(context: PlanContext, by: NodeId, item: FaultItem, chance:
   for (let i = 0; i < 6; i++) {
     const links = context.source.params(chance.next, item.id);
     if (mayMeet(links, by))
-      return { fault: "slow-lane", params: merge(splitParams(links as Links & Params).links, { ppm: allPpm, extraUs }) };
+      return { fault: "slow-lane", params: { ...splitParams(links as Links & Params).links, ppm: allPpm, extraUs } };
   }
   return undefined;
 }

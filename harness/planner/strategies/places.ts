@@ -6,7 +6,6 @@
 import type { Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts";
 import { hindersNode } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
-import { merge } from "../../sim/core/merge.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { type Cut, type EventCounts, generateMoment, type Kind } from "../common/census.ts";
 import type { Chance } from "../common/chance.ts";
@@ -132,5 +131,5 @@ function nodesOf(params: Params): readonly NodeId[] | undefined {
 }
 
 function at(fault: PlannedFault, begins: PlannedMoment): PlannedFault {
-  return merge(fault, { atUs: 0, moment: begins });
+  return { ...fault, atUs: 0, moment: begins };
 }

@@ -1,6 +1,5 @@
 /** Decides which facts of a run a violation is about. The causes of protocols and apps both choose their facts here. */
 
-import escapeRegExp from "escape-string-regexp";
 import type { TracedRun } from "../../run/run.ts";
 import type { RecordOf } from "../words/events.ts";
 import { formatData, valuesOf } from "../words/text.ts";
@@ -15,7 +14,7 @@ type FailedRun = Pick<TracedRun, "violation" | "trace">;
 /** The nodes of the run whose ids are in the violation's message, in the order of that message. */
 export function namedNodes({ violation, trace }: FailedRun): string[] {
   const positionOf = (node: string): number =>
-    violation!.sentence.search(new RegExp(`(?<![\\w-])${escapeRegExp(node)}(?![\\w-])`));
+    violation!.sentence.search(new RegExp(`(?<![\\w-])${RegExp.escape(node)}(?![\\w-])`));
   const nodes = new Set(trace.filter(({ kind }) => kind === "start").map(({ node }) => node));
   return [...nodes].filter((node) => positionOf(node) >= 0).sort((a, b) => positionOf(a) - positionOf(b));
 }

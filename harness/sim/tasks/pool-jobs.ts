@@ -3,7 +3,7 @@
  *
  * Node announces a job to node:async_hooks even when it does the work synchronously, as in `pbkdf2Sync`, and no public field
  * distinguishes the two cases. But a job in the pool needs a way to deliver its result: either the job holds a callback, under
- * whatever name, or the same call into Node creates a promise directly after the job, as `crypto.subtle` does since Node.js 24.
+ * whatever name, or the same call into Node creates a promise directly after the job, as `crypto.subtle` does.
  * If these signs miss a known job of the running version of Node, every job is treated as a job in the pool.
  */
 

@@ -1,6 +1,5 @@
 /** The settings of the workload `api`, and the patterns by which they name operations and fields. */
 
-import escapeRegExp from "escape-string-regexp";
 import { z } from "zod";
 import type { Capabilities } from "../../check/checkers/instruments.ts";
 import { parseDuration } from "../../text/units.ts";
@@ -128,7 +127,7 @@ export function isListed(patterns: readonly string[] | undefined, f: string): bo
   const plain = (text: string): string => text.replace(/\{[^}]*\}|(?<=\/):\w+/g, "{}");
   return (patterns ?? []).some((pattern) => {
     const [, method = "*", path = ""] = /^(?:(\S+) +)?(.*)$/s.exec(plain(pattern).trim())!;
-    const source = (text: string): string => text.split(/\*+/).map(escapeRegExp).join(".*");
+    const source = (text: string): string => text.split(/\*+/).map(RegExp.escape).join(".*");
     return (
       new RegExp(`^${source(method.toUpperCase())} (?:/[^{]*)?${source(path)}/?(?:#.*)?$`).test(plain(f)) ||
       pattern.trim() === nameOf(f)

@@ -1,6 +1,5 @@
 /** Replays the counterexamples of a baseline on the current code, and compares the stories of failures with theirs. */
 
-import escapeRegExp from "escape-string-regexp";
 import { type Fingerprint, missingShare, type Recurrence } from "../../../run/failure/fingerprint.ts";
 import { qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
 import { longestDurations } from "../../../run/failure/regression.ts";
@@ -178,8 +177,8 @@ function isRecorded(known: BaselineEntry): known is Recorded {
 function differsInNames(known: Recorded, failure: Failure): boolean {
   const { names = [] } = known.example.fingerprint;
   if (names.length === 0 || hasShape(known, failure.violation) || !coversOrigin(known, fieldsOf(failure))) return false;
-  const parts = shapeIn(known.signature).split(new RegExp(`(?<![\\w-])(?:${names.map(escapeRegExp).join("|")})(?![\\w-])`));
-  return new RegExp(`^${parts.map(escapeRegExp).join("[^:]+")}$`).test(violationShape(failure.violation));
+  const parts = shapeIn(known.signature).split(new RegExp(`(?<![\\w-])(?:${names.map(RegExp.escape).join("|")})(?![\\w-])`));
+  return new RegExp(`^${parts.map(RegExp.escape).join("[^:]+")}$`).test(violationShape(failure.violation));
 }
 
 /** Whether the check has failed in this way before: in the counterexample, or in one of the recorded seeds. */

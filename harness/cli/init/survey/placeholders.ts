@@ -1,6 +1,5 @@
 /** Generates the value of an environment variable, from its name and from how the project's code uses it. */
 
-import escapeRegExp from "escape-string-regexp";
 import type { Codebase } from "./codebase.ts";
 
 /** 32 characters, which suits the usual demands on keys. */
@@ -35,7 +34,7 @@ const joined = new WeakMap<Codebase, string>();
 /** Whether the project's code matches a pattern in which NAME stands for the variable. */
 function isUsedAs(base: Codebase, name: string, pattern: RegExp): boolean {
   if (!joined.has(base)) joined.set(base, base.code.map(base.text).join("\n"));
-  const escaped = escapeRegExp(name);
+  const escaped = RegExp.escape(name);
   return new RegExp(pattern.source.replaceAll("NAME", () => `\\b${escaped}\\b`)).test(joined.get(base)!);
 }
 

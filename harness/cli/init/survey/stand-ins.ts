@@ -1,7 +1,6 @@
 /** Replaces the credentials of an example file, which may be real, with made-up values that the app accepts in their place. */
 
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
-import escapeRegExp from "escape-string-regexp";
 import { credentialsAmong, type Variables } from "../../../text/credentials.ts";
 import { orElse } from "../../../text/or-else.ts";
 import { looksGenerated } from "../../../text/ordinary-values.ts";
@@ -22,7 +21,7 @@ export function withStandIns(base: Codebase, variables: Variables): Variables {
     const found = [...everywhere, ...credentialsAmong([[name, value]])].flatMap((one) => Object.values(one));
     // A document keeps its structure, and only the credentials in it are replaced.
     const secrets = [...found, ...urlKeys].filter((text) => !/^\{"|-----/.test(text) && isMasked(text) && !isChoice(base, text));
-    const longestFirst = secrets.sort((a, b) => b.length - a.length).map(escapeRegExp);
+    const longestFirst = secrets.sort((a, b) => b.length - a.length).map(RegExp.escape);
     const pattern = new RegExp(longestFirst.join("|") || "(?!)", "g");
     const parts = decoded(value).split(pemBlock);
     const text = parts.map((part, i) => (i % 2 === 1 ? replaceKey(part) : part.replace(pattern, standInFor))).join("");

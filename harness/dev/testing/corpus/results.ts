@@ -1,6 +1,5 @@
 /** Searches one version of a corpus app in the simulation, and reduces the outcome to a result for each route. */
 
-import escapeRegExp from "escape-string-regexp";
 import { prepareFile } from "../../../hosts/nodejs/testing/project.ts";
 import { withExample } from "../../../observations/observation.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
@@ -35,7 +34,7 @@ function resultOf(route: string, { findings, tableRoles, coverage, notes, observ
   const finding = findings.find((one) => routesOf(one).includes(route));
   if (finding !== undefined) return severityOf(finding.impact, tableRoles);
   // An observation may name the route by its pattern or by the URL of a request.
-  const parts = route.split(/\{\w+\}/).map(escapeRegExp);
+  const parts = route.split(/\{\w+\}/).map(RegExp.escape);
   const pattern = new RegExp(`${parts.join("[^/ ]+")}(?![\\w/-])`);
   if (observations.some((one) => pattern.test(withExample(one)))) return "warning";
   // The start of a role is in no pair, so only a note can say that it was left out.

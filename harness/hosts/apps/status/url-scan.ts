@@ -32,10 +32,8 @@ export async function fetchUrl(
   if (route === undefined) return { reply: "unreachable", body: "" };
   let reply: Reply = "unreachable";
   const reader = new ResponseReader(maxDocumentBytes);
-  let finish = (): void => {};
-  const finished = new Promise<void>((resolve) => {
-    finish = resolve;
-  });
+  const { promise: finished, resolve } = Promise.withResolvers<void>();
+  const finish = (): void => resolve();
   const end = {
     connected(): void {
       reply = "silent";

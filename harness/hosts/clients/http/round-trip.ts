@@ -1,6 +1,5 @@
 /** Writes values and finds them in the responses of a read, by what a trial without faults has shown of both. */
 
-import escapeRegExp from "escape-string-regexp";
 import { firstJobs, valueOfJob, valuePattern } from "../../../check/servers/requests.ts";
 import { PermanentError } from "../errors.ts";
 import type { Step, Steps } from "../target.ts";
@@ -61,7 +60,7 @@ function jobsIn(steps: Steps, { body }: Response, job: number | undefined): numb
   const { contains = placeholder } = withUuid(steps.read!, steps, job ?? 0);
   let found: number[] = [];
   for (const [wanted, text] of comparisonsOf(contains, body)) {
-    const parts = wanted.split(placeholder).map(escapeRegExp);
+    const parts = wanted.split(placeholder).map(RegExp.escape);
     // A service may change the case of what it stores.
     found = [...text.matchAll(new RegExp(parts.join(valuePattern), "gi"))].map(([, digits]) => Number(digits ?? job));
     if (found.length > 0) break;

@@ -174,7 +174,7 @@ const fromBody = ({ msg_id: _, ...body }: Body): unknown => ("$message" in body 
 const onOneLine = { breakLength: Number.POSITIVE_INFINITY, compact: true, depth: 8 };
 
 /**
- * Only LF ends a line. Since Node.js 24, node:readline also ends a line at U+2028 and U+2029, which a string in JSON may contain.
+ * Only LF ends a line. node:readline also ends a line at U+2028 and U+2029, which a string in JSON may contain.
  */
 function readLines(take: (line: string) => unknown): void {
   let rest = "";

@@ -1,7 +1,6 @@
 /** Builds a simulated Go executable with coverage of its own module, and of further packages. */
 
 import { relative } from "node:path";
-import escapeRegExp from "escape-string-regexp";
 import type { GoTarget } from "../build.ts";
 import { simulatedLinux } from "../native/target.ts";
 import { GoBuildError } from "../toolchain.ts";
@@ -14,9 +13,9 @@ export interface Covered {
 const format = "{{if not .Standard}}{{.ImportPath}}\t{{.Dir}}\t{{with .Module}}{{.Path}}{{end}}{{end}}";
 
 /** As in `go list`: "..." matches any text, and "a/..." also matches "a". */
-function matches(pattern: string, importPath: string): boolean {
-  const escaped = pattern.split("...").map(escapeRegExp);
-  return new RegExp(`^${escaped.join(".*").replace(/\/\.\*$/, "(?:/.*)?")}$`).test(importPath);
+export function matches(pattern: string, importPath: string): boolean {
+  const escaped = pattern.split("...").map(RegExp.escape);
+  return new RegExp(`^${escaped.join(".*").replace(/\\\/\.\*$/, "(?:/.*)?")}$`).test(importPath);
 }
 
 /** `patterns`: the import paths of further packages. */

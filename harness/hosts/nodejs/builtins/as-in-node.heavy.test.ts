@@ -137,14 +137,12 @@ it.each(["refused", "destroyed"])("writes that wait for a connection fail when i
   }),
 );
 
-it.runIf(process.platform === "linux")("gzip writes the bytes that it writes on Linux, also in pieces and after a reset", () =>
+it.runIf(process.platform === "linux")("gzip writes the bytes that it writes on Linux, also in pieces", () =>
   expectAsInNode(async ({ require }) => {
     const zlib = require<typeof compression>("node:zlib");
     const stream = zlib.createGzip({ chunkSize: 64, level: 0 });
     const pieces = stream.toArray();
     await new Promise((done) => stream.write("a".repeat(200), done));
-    // Later versions refuse this in the middle of a member.
-    if (process.versions.node.startsWith("20.")) Object(stream).reset();
     stream.end("b".repeat(200));
     return [Buffer.concat(await pieces), zlib.gzipSync("a"), zlib.gzipSync("a", { info: true }).buffer];
   }),

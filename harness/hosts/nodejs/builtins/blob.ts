@@ -9,7 +9,7 @@ export const maxSmallBlobBytes = 250_000;
 
 /** The methods that read a whole Blob, which first wait for the `beforeBlobRead` of the running process. */
 export function blobReads(): Record<string, unknown> {
-  const names = ["arrayBuffer", "bytes", "text"].filter((name) => name in Blob.prototype);
+  const names = ["arrayBuffer", "bytes", "text"];
   const delayed = (real: () => Promise<unknown>) =>
     function (this: Blob): Promise<unknown> {
       const wait = currentProcess()?.beforeBlobRead?.(this.size);
@@ -19,17 +19,16 @@ export function blobReads(): Record<string, unknown> {
 }
 
 /**
- * Since Node.js 24, the stream of a Blob continues in a real `setImmediate`. fetch reads every Blob and every form with a file that way.
+ * In Node.js, the stream of a Blob continues in a real `setImmediate`. fetch reads every Blob and every form with a file that way.
  * Returns a `Blob.prototype.stream` that needs only promises in a process. That of a large Blob first waits for `beforeBlobRead`.
  * That of a small one does not, because a beacon's body must be read before its page ends.
  */
 export function blobStream(): Blob["stream"] {
-  const usesImmediate = Number.parseInt(process.versions.node, 10) >= 24;
   const real = Blob.prototype.stream;
   return function stream(this: Blob) {
     const proc = currentProcess();
-    const wait = this.size > maxSmallBlobBytes ? proc?.beforeBlobRead : undefined;
-    if (proc === undefined || (wait === undefined && !usesImmediate)) return real.call(this);
+    if (proc === undefined) return real.call(this);
+    const wait = this.size > maxSmallBlobBytes ? proc.beforeBlobRead : undefined;
     return new ReadableStream({
       type: "bytes",
       pull: async (controller) => {

@@ -145,8 +145,6 @@ function makeAsyncHooks(proc: AppProcess): object {
     constructor(...args: []) {
       super(...args);
       proc.hasContexts = true;
-      // Node 20 and 22 follow promises only from the first use. An `enterWith` after an earlier `await` would reach all later tasks.
-      this.run({}, () => {});
       afterRun(() => this.disable());
     }
   }

@@ -55,7 +55,7 @@ const entryTypes = { file: S_IFREG, directory: S_IFDIR, link: S_IFLNK } as const
 export const typeOfEntry = ({ kind, mode }: Pick<Entry, "kind" | "mode">): number => mode & S_IFMT || entryTypes[kind];
 
 export function statusOnDisk(disk: Disk, path: string, status: FileStatus): Status {
-  // In Node.js 20, a spread that is followed by a new key creates a hidden class each time.
+  // Every `stat` comes here, and a spread of `status` is slower.
   const { inode, uid, gid, links, size, allocatedBytes, accessedMs, changedMs, statusChangedMs } = status;
   const mode = typeOfEntry(status) | status.mode;
   return {

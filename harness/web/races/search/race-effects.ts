@@ -1,6 +1,5 @@
 /** Names what a race leaves wrong, by table, column and kind. The names hold no values and no statements, so they outlast changes to the code. */
 
-import escapeRegExp from "escape-string-regexp";
 import type { RequestStep } from "../../../check/checkers/instruments.ts";
 import type { Call } from "../call.ts";
 import { refusedIn } from "../checks/causes.ts";
@@ -48,7 +47,7 @@ function withoutTestData(source: string, observed: Observed): string {
   const [, start, variable] = /^(redis |[^/]*\/)(.*)$/s.exec(source) ?? [];
   if (variable === undefined) return source;
   const values = testDataOf(observed).filter((value) => variable.toLowerCase().includes(value));
-  const patterns = values.sort((a, b) => b.length - a.length).map(escapeRegExp);
+  const patterns = values.sort((a, b) => b.length - a.length).map(RegExp.escape);
   const words = new RegExp(`(?<![\\p{L}\\d])(?:${patterns.join("|")})(?![\\p{L}\\d])`, "giu");
   return values.length === 0 ? source : start + variable.replace(words, "*");
 }

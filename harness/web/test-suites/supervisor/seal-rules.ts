@@ -2,7 +2,6 @@
 
 import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
-import escapeRegExp from "escape-string-regexp";
 
 /** Programs that tools start for their own work, such as jest to list the project's files, and commands that only read. */
 const tools = [
@@ -27,8 +26,8 @@ export function allowedCommands(ports: readonly number[]): string {
 export function unrecordedPaths(ownFolders: readonly string[]): string {
   const folders = [
     "^/(?:proc|dev(?!/shm))",
-    ...ownFolders.map((folder) => `^${escapeRegExp(realpathSync(folder))}`),
-    `^${escapeRegExp(realpathSync(tmpdir()))}/(?:jest(?:_\\w+)?|tsx-\\w+|(?:node|v8)-compile-cache[^/]*)`,
+    ...ownFolders.map((folder) => `^${RegExp.escape(realpathSync(folder))}`),
+    `^${RegExp.escape(realpathSync(tmpdir()))}/(?:jest(?:_\\w+)?|tsx-\\w+|(?:node|v8)-compile-cache[^/]*)`,
     "/node_modules/\\.(?:vite|vitest|vite-temp)",
     "/(?:__pycache__|\\.pytest_cache|pytest-cache-files-\\w+|\\.npm)",
   ];

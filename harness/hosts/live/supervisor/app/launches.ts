@@ -71,11 +71,9 @@ export class Launches {
   underNode(id: string, folder: string, env: Environment, observations?: string): Environment {
     for (const name of ["app", "data"]) mkdirSync(join(folder, name), { recursive: true });
     const where: Whereabouts = { id, folder, routes: this.network.guarded.get(id)!, control: this.network.control, observations };
-    // Simulated programs have the global WebSocket, which Node 20 has only with this flag.
-    const flags = "WebSocket" in globalThis ? "" : "--experimental-websocket";
     const preloads = ["live-preload.cjs", ...(observations === undefined ? [] : ["live-observer.cjs"])];
     const required = preloads.map((file) => `--require ${JSON.stringify(join(__dirname, file))}`).join(" ");
-    const NODE_OPTIONS = `${required} ${flags} ${env["NODE_OPTIONS"] ?? ""}`;
+    const NODE_OPTIONS = `${required} ${env["NODE_OPTIONS"] ?? ""}`;
     return { ...this.plainEnv(id, folder), ...env, NODE_OPTIONS, SEEDQUAKE_NODE: JSON.stringify(where) };
   }
 

@@ -31,8 +31,7 @@ function requestBodyOf(trace: readonly TraceRecord[], { record }: Act): string {
 /** The job's number must stand alone, and not be part of another number, a word, a random id or a placeholder such as $3. */
 export function hasJobNumber(text: string, job: string): boolean {
   const plain = text.replace(/"id":"[^"]*"|\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, "");
-  const escaped = job.replace(/[^\w]/g, "\\$&");
-  return new RegExp(`(?<![A-Za-z\\d$.])${escaped}(?![A-Za-z\\d]|\\.\\d)`).test(plain);
+  return new RegExp(`(?<![A-Za-z\\d$.])${RegExp.escape(job)}(?![A-Za-z\\d]|\\.\\d)`).test(plain);
 }
 
 /** The keys that a statement writes do not count, because a queue's script that takes one job also moves others. */
