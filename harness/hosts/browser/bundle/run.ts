@@ -31,6 +31,8 @@ interface Helpers {
   nextTask(): Promise<void>;
   /** An import() that the bundler could not follow. */
   importUrl(url: unknown): Promise<never>;
+  /** Stands for a read of a size whose value is not used: see reflows.ts. */
+  reflow(target: Readonly<Record<string, unknown>>, name: string): unknown;
   /** Stands for `Function("return this")`. */
   returnThis(): (this: unknown) => unknown;
 }
@@ -59,6 +61,7 @@ function helpersFor({ proc, variables, builtin, origin, queueTask }: ScriptHost)
       refuse(
         `the page imports ${JSON.stringify(String(url))} by a computed name; write the name in the call of import(), or use import.meta.glob`,
       ),
+    reflow: (target, name) => (target instanceof Object && "ownerDocument" in target ? 0 : target[name]),
     returnThis: () =>
       function () {
         return this ?? Reflect.get(variables, "globalThis");

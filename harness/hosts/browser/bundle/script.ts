@@ -17,6 +17,7 @@ import { type AnyNode, type CallExpression, type Comment, type NewExpression, ty
 import { ancestor, simple } from "acorn-walk";
 import { MappedText } from "./mapped-text.ts";
 import { removeNeedlessNaming } from "./names.ts";
+import { findReflows } from "./reflows.ts";
 
 /** The variable that has the `Helpers`. */
 export const helpers = "__page__";
@@ -71,6 +72,10 @@ export function toScript(code: string, map: string, paths: Paths, folder: string
       text.replace(node, `${helpers}.meta(${JSON.stringify(path)})`);
     },
   });
+  for (const { start, end, property } of findReflows(program)) {
+    text.replace({ start, end: start }, `${helpers}.reflow(`);
+    text.replace({ start: property.start - ".".length, end }, `, "${code.slice(property.start, end)}")`);
+  }
   const script = text.finish("};");
   // What has no file counts as part of a package.
   const urlOf = (source: string): string =>

@@ -1,9 +1,39 @@
 /** Small differences between the library and a browser that would change what an app does. */
 
-import { intercept, type Library, type Loose } from "./library.ts";
+import { holderOf, intercept, type Library, type Loose } from "./library.ts";
 import { ariaMembers } from "./member-names.ts";
 
-export function correctLibrary({ inner }: Library): void {
+/** The members that the code in an attribute does not see, so that `onclick="remove(1)"` calls the page's own function. */
+const unscopables = {
+  Element: ["after", "append", "before", "prepend", "remove", "replaceChildren", "replaceWith", "slot"],
+  Document: ["append", "fullscreen", "prepend", "replaceChildren"],
+};
+
+/** A loop over a live list sees the changes that it makes. */
+function iterateLive({ inner }: Library): void {
+  inner.HTMLCollection.prototype[Symbol.iterator] = function* (this: Loose): Generator<unknown> {
+    for (let i = 0; i < this.length; i++) yield this.item(i);
+  };
+  inner.NodeList.prototype.forEach = function (this: Loose, visit: Loose, receiver: unknown): void {
+    for (let i = 0, { length } = this; i < Math.min(length, this.length); i++) visit.call(receiver, this.item(i), i, this);
+  };
+}
+
+/** The bundler has renamed some classes, as in `Text2`. Testing Library needs their names to print a node. */
+function restoreNames({ inner }: Library): void {
+  for (const name of ["Comment", "DocumentFragment", "HTMLFormElement", "HTMLSelectElement", "Text"])
+    for (let type = inner[name]; type.name.includes(name); type = Object.getPrototypeOf(type))
+      Object.defineProperty(type, "name", { value: name });
+}
+
+export function correctLibrary(library: Library): void {
+  const { inner } = library;
+  iterateLive(library);
+  restoreNames(library);
+  for (const [type, names] of Object.entries(unscopables))
+    Object.defineProperty(holderOf(inner[type].prototype, "append"), Symbol.unscopables, {
+      value: Object.setPrototypeOf(Object.fromEntries(names.map((name) => [name, true])), null),
+    });
   // user-event keeps a copy of a field's value, which only the field's own setter updates. It would type after the text from before a reset.
   intercept(inner.HTMLFormElement.prototype, "reset", (form) => {
     for (const field of form.elements) if (Object.hasOwn(field, "value") && isTyped(field)) field.value = field.defaultValue;

@@ -120,6 +120,28 @@ it("passes a page that only measures an element, and blames one that throws", as
   expect(await outcomeOf(withHtml("document.body.onclick = () => missing(); document.body.click();"))).toContain('"violation":{');
 });
 
+it.each(['document.body.classList.add("");', 'document.querySelector("#1");'])("blames a page for %s", async (page) => {
+  const outcome = await outcomeOf(withHtml(page));
+  expect(outcome).toContain('"violation":{');
+  expect(outcome).toContain("page.js:1");
+});
+
+it.each([
+  ["void document.body.offsetWidth;", false],
+  ["function reflow(element) { return (element ?? document).body.offsetHeight; } window.top && (reflow(), reflow());", false],
+  ["function height() { return document.body.offsetHeight; } height(); window.rows = height();", true],
+  ["function height() { return document.body.offsetHeight; } window.rows = [1].map(height);", true],
+  ["document.body.offsetHeight || console.log(0);", true],
+])("knows whether a page uses the size in %s", async (page, isUsed) => {
+  const outcome = await outcomeOf(withHtml(`${page} ${laterError}`));
+  expect([outcome.includes("has no layout"), outcome.includes('"violation":{')]).toEqual([isUsed, !isUsed]);
+});
+
+it("still calls a getter of the page that has the name of a size", async () => {
+  const { lines } = await runPage(withHtml('const state = { get clientWidth() { console.log("read"); } }; state.clientWidth;'));
+  expect(lines("tab")).toEqual(["read"]);
+});
+
 it.each<[string, PageRun, string]>([
   [
     "a missing module",

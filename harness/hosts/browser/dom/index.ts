@@ -12,6 +12,7 @@ import { serveFilesOf } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import { isStandard } from "../standard-names.ts";
 import { runPlainScript } from "../workers/plain-script.ts";
+import { convertArguments } from "./arguments.ts";
 import { watchAwaitedEvents } from "./awaited-events.ts";
 import { correctLibrary } from "./corrections.ts";
 import { joinEvents } from "./events.ts";
@@ -112,6 +113,7 @@ export function openDom(load: PageLoad, window: Loose, missing: MissingApis, pag
   };
   joinEvents(library, window, watchMembers(library, missing, window.EventTarget.prototype), evaluate);
   correctLibrary(library);
+  convertArguments(library);
   missing.namedElement = (name) => document.getElementById(name) ?? formNamed(document, name);
   joinNavigation(load, library, reload);
   Object.defineProperty(document, "readyState", { value: "loading", writable: true, configurable: true });

@@ -89,11 +89,13 @@ export function openLibrary(window: Loose, href: string): Library {
   return { inner, keys, targetPrototype: EventTarget.prototype, frame: new WindowBrowserContext(inner).getBrowserFrame() };
 }
 
+/** The object from which `prototype` inherits a member, or `prototype` itself. */
+export const holderOf = (prototype: object, name: PropertyKey): object =>
+  Object.hasOwn(prototype, name) ? prototype : holderOf(Object.getPrototypeOf(prototype), name);
+
 /** Calls `before` ahead of each call of a method or a getter. */
 export function intercept(prototype: object, name: PropertyKey, before: (target: Loose, args: Loose[]) => void): void {
-  let holder = prototype;
-  while (!Object.hasOwn(holder, name)) holder = Object.getPrototypeOf(holder);
-  const descriptor = Object.getOwnPropertyDescriptor(holder, name)!;
+  const descriptor = Object.getOwnPropertyDescriptor(holderOf(prototype, name), name)!;
   const kind = descriptor.get === undefined ? "value" : "get";
   const original = descriptor[kind];
   function intercepted(this: unknown, ...args: unknown[]): unknown {

@@ -11,7 +11,7 @@ import { noteRefusal } from "../../nodejs/builtins/refused.ts";
 import type { PageLoad } from "../page-load.ts";
 import { intercept, type Library, type Loose, libraryFile } from "./library.ts";
 
-const sizes = ["offsetWidth", "offsetHeight", "offsetTop", "offsetLeft", "clientWidth", "clientHeight"];
+export const sizes: readonly string[] = ["offsetWidth", "offsetHeight", "offsetTop", "offsetLeft", "clientWidth", "clientHeight"];
 
 /** By class: the members that need a layout. */
 const ofLayout: Readonly<Record<string, readonly string[]>> = {

@@ -1,5 +1,29 @@
 /** A page that prints what its DOM does, and the lines that Chromium prints for it. dom.browser.ts keeps those correct. */
 
+/** Expressions about `p`, a new element with three children, and what each gives or throws. */
+const calls: Readonly<Record<string, string>> = {
+  'p.classList.add("a", "")': "SyntaxError",
+  'p.classList.toggle("a b")': "InvalidCharacterError",
+  'p.classList.toggle("a", false)': "false",
+  'p.querySelector("#1")': "SyntaxError",
+  'p.closest("a.-1")': "SyntaxError",
+  'p.matches("")': "SyntaxError",
+  'document.querySelectorAll("[data-id=1]")': "SyntaxError",
+  'document.createDocumentFragment().querySelector("[id=a.b]")': "SyntaxError",
+  [String.raw`p.querySelector("#\\31 a, #--1, #\u00e9, [href='#1'], [id=a], [id^=\"'.\"]")`]: "null",
+  'p.querySelector(":is(#1, b)")': "null",
+  'document.createElement("<li>")': "InvalidCharacterError",
+  'p.insertAdjacentHTML("end", "a")': "SyntaxError",
+  '(p.insertAdjacentHTML("beforeEnd", "a"), p.textContent)': "a",
+  "((p.textContent = 0), p.textContent)": "0",
+  "((p.innerText = 5), p.textContent)": "5",
+  "((p.innerHTML = null), p.childNodes.length)": "0",
+  "(p.childNodes.forEach((a) => a.remove()), p.children.length)": "1",
+  '(Array.from(p.getElementsByTagName("a"), (a) => a.remove()), p.children.length)': "1",
+  '[new Text(), document.createComment(""), $("form")].map((node) => node.constructor.name)': "Text,Comment,HTMLFormElement",
+  '(p.setAttribute("onclick", "remove(this)"), (window.remove = (p) => (p.id = "own")), p.click(), p.id)': "own",
+};
+
 export const domFiles: Readonly<Record<string, string>> = {
   "index.html": `<!doctype html>
     <html><head><title>Probe</title>
@@ -28,6 +52,12 @@ export const domFiles: Readonly<Record<string, string>> = {
     log("aria", last.getAttribute("aria-label"));
     addEventListener("unhandledrejection", () => log("unhandled"));
     last.animate({ opacity: 0 }, 1000).cancel();
+    for (const call of [${Object.keys(calls).map((code) => `(p) => ${code}`)}])
+      try {
+        log("call", String(call(Object.assign(document.createElement("p"), { innerHTML: "<a></a>".repeat(3) }))));
+      } catch (error) {
+        log("call", error.name);
+      }
     const order = [];
     for (const [name, target] of Object.entries({ window, document, body: document.body, p: $("p") }))
       for (const capture of [false, true])
@@ -80,6 +110,7 @@ export const domLines: readonly string[] = [
   "identity true true true",
   "named true true true true undefined true",
   "aria line",
+  ...Object.values(calls).map((result) => `call ${result}`),
   "phases window1true,document1true,body1true,p2true,p2true,body3true,document3true,window3true",
   "attribute p",
   "submit button item=a&done=on",
