@@ -2,7 +2,6 @@
 
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
-import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -233,11 +232,9 @@ for (const { language, isMissing, run, write, harmless, database, start } of [
     write: `"$NODE" -e "fs.writeFileSync('data', 'test')"`,
     harmless: `try { fs.writeFileSync("lock", "", { flag: "wx" }) } catch {}
       fs.rmSync("notes", { force: true }); fs.openSync("rotated", "a"); fs.appendFileSync("shared", "test ")`,
-    database:
-      isBuiltin("node:sqlite") &&
-      `const { DatabaseSync } = require("node:sqlite");
+    database: `const { Database, DatabaseSync } = require("node:sqlite");
       new DatabaseSync("dev.db", { readOnly: true }).close();
-      for (const name of ["new.db", "new.db", "other.db"]) try { new DatabaseSync(name).exec("create table if not exists u (x)") } catch {}`,
+      for (const name of ["new.db", "new.db", "other.db"]) try { new Database(name).exec("create table if not exists u (x)") } catch {}`,
     start: (line: string) =>
       `try { child_process.execSync(${JSON.stringify(line)}, { env: { ...process.env, PATH: "." } }) } catch {}`,
   },
@@ -288,9 +285,9 @@ except OSError: pass`,
       expect(filesIn(folder)).toEqual({ ...added, "rotated.1": "old", shared: "old " });
     });
 
-    it.skipIf(!database)("never restores an SQLite database that it has not created", () => {
+    it("never restores an SQLite database that it has not created", () => {
       const folder = projectWith({ "dev.db": "SQLite format 3\0", "other.db": "SQLite format 3\0" });
-      const { close } = runSealed(folder, run(database as string));
+      const { close } = runSealed(folder, run(database));
       fs.appendFileSync(join(folder, "dev.db"), "rows");
       expect(close().blocked).toEqual([`the SQLite database ${join(folder, "other.db")}`]);
       expect(filesIn(folder)).toEqual({ "dev.db": "SQLite format 3\0rows", "other.db": "SQLite format 3\0" });

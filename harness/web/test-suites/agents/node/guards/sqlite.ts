@@ -1,7 +1,6 @@
 /** Finds the SQLite databases of the process. Native code writes to them, so no request is repeated while one may be in use. */
 
 import fs from "node:fs";
-import { isBuiltin } from "node:module";
 import { areCallsBlocked, attemptRequest } from "../context.ts";
 import { loadBuiltin, wrap } from "../hooks.ts";
 import { reportUse } from "../link.ts";
@@ -46,10 +45,11 @@ function watchClass(exports: Record<string, unknown>, className: string): boolea
 
 /** An import of a built-in module passes no hook, so it is loaded at once, without its warning that it is experimental. */
 function watchBuiltin(): boolean {
-  if (!isBuiltin("node:sqlite")) return false;
   const unmute = wrap(process, "emitWarning", () => {});
   try {
-    return watchClass(loadBuiltin("node:sqlite"), "DatabaseSync");
+    const sqlite = loadBuiltin<Record<string, unknown>>("node:sqlite");
+    // The class has two names.
+    return watchClass(sqlite, "DatabaseSync") && Reflect.set(sqlite, "Database", sqlite["DatabaseSync"]);
   } catch {
     // This Node.js was built or started without it.
     return false;
