@@ -8,7 +8,7 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { installNode, installSet, packageSets } from "../../../dev/testing/packages.ts";
+import { installSet, packageSets } from "../../../dev/testing/packages.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { prepareFile, printedBy, writeIdleScenario } from "../../nodejs/testing/project.ts";
@@ -17,18 +17,16 @@ const given = process.env["SEEDQUAKE_DRIVERS"];
 const seeds = process.env["SEEDQUAKE_DRIVER_SEEDS"] ?? "3";
 const scratch = mkdtempSync(join(tmpdir(), "drivers-"));
 const project = given ?? scratch;
-let node24: string;
 
 beforeAll(() => {
   cpSync(join(import.meta.dirname, "testing"), project, { recursive: true });
   if (given === undefined) installSet(packageSets.sqliteDrivers, project);
-  node24 = installNode("24", scratch);
 });
 afterAll(() => rmSync(scratch, { recursive: true }));
 
-/** What a program prints in Node itself; undefined if it cannot run. `isNew`: it needs Node 22 or later. */
-function inNode(args: readonly string[], isNew = false): string[] | undefined {
-  const { status, stdout } = spawnSync(isNew ? node24 : process.execPath, args, {
+/** What a program prints in Node itself; undefined if it cannot run. */
+function inNode(args: readonly string[]): string[] | undefined {
+  const { status, stdout } = spawnSync(process.execPath, args, {
     cwd: project,
     encoding: "utf8",
     env: { ...process.env, TZ: "UTC" },
@@ -43,10 +41,7 @@ describe("random statements", () => {
     async (driver, { skip }) => {
       const ours = await printedBy(project, { entry: "./statements.cjs", args: [driver, "/data", seeds] });
       expect(ours).toHaveLength(100 * Number(seeds));
-      const real = inNode(
-        ["--expose-gc", "statements.cjs", driver, mkdtempSync(join(scratch, "data-")), seeds],
-        /13|node:/.test(driver),
-      );
+      const real = inNode(["--expose-gc", "statements.cjs", driver, mkdtempSync(join(scratch, "data-")), seeds]);
       if (real === undefined) return skip(`the native part of ${driver} does not load here`);
       const differences = real.flatMap((line, i) => (line === ours[i] ? [] : [{ real: line, ours: ours[i] }]));
       expect(differences.slice(0, 6)).toEqual([]);
@@ -59,7 +54,7 @@ it.for(["better-sqlite3", "better-sqlite3-13", "sqlite3", "node:sqlite"])(
   async (driver, { skip }) => {
     const ours = await printedBy(project, { entry: "./features.cjs", args: [driver, "/data"] });
     expect(ours.at(-1)).toMatch(/^\[.*(?:false|not open"|2\]\])\]$/);
-    const real = inNode(["features.cjs", driver, mkdtempSync(join(scratch, "data-"))], /13|node:/.test(driver));
+    const real = inNode(["features.cjs", driver, mkdtempSync(join(scratch, "data-"))]);
     if (real === undefined) return skip(`the native part of ${driver} does not load here`);
     expect(ours).toEqual(real);
   },

@@ -1,5 +1,6 @@
-/** node:sqlite as Node 24 has it, on every version of Node. */
+/** node:sqlite as Node.js 26 has it. */
 
+import { isAnyArrayBuffer } from "node:util/types";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { fileURLToPath } from "../../nodejs/builtins/url.ts";
 import { Connection, converting, type Prepared, recordOf } from "./connection.ts";
@@ -283,7 +284,7 @@ export function makeNodeSqlite(proc: AppProcess): object {
     }
   };
   const constants = { SQLITE_CHANGESET_OMIT: 0, SQLITE_CHANGESET_REPLACE: 1, SQLITE_CHANGESET_ABORT: 2 };
-  return { DatabaseSync, StatementSync, backup, constants };
+  return { Database: DatabaseSync, DatabaseSync, Statement: StatementSync, StatementSync, backup, constants };
 }
 
 function bare(fields: object): object {
@@ -318,12 +319,14 @@ function fromSqlite(value: SqliteValue, hasBigInts = false): unknown {
 function toSqlite(value: unknown): SqliteValue | undefined {
   if (typeof value === "bigint" && !fitsInteger(value))
     throw coded(new TypeError("BigInt value is too large to bind."), "ERR_INVALID_ARG_VALUE");
+  if (value === undefined) return null;
+  if (isAnyArrayBuffer(value)) return new Uint8Array(value);
   if (value === null || typeof value === "number" || typeof value === "string" || typeof value === "bigint") return value;
   return ArrayBuffer.isView(value) ? bytesOfView(value) : undefined;
 }
 
 function resultOf(returned: unknown): SqliteValue {
-  const value = toSqlite(returned ?? null);
+  const value = toSqlite(returned);
   if (value === undefined)
     throw coded(new Error("Returned JavaScript value cannot be converted to a SQLite value"), "ERR_SQLITE_ERROR");
   return value;
@@ -340,7 +343,7 @@ function bindAll(prepared: Prepared, args: readonly unknown[], options: RowOptio
     prepared.bind(index + 1, value);
   };
   const [first] = args;
-  const hasObject = typeof first === "object" && first !== null && !ArrayBuffer.isView(first);
+  const hasObject = typeof first === "object" && first !== null && !ArrayBuffer.isView(first) && !isAnyArrayBuffer(first);
   for (const [key, value] of hasObject ? Object.entries(first) : []) {
     const isBare = (name: string): boolean => options.allowBareNamedParameters !== false && name !== "" && name.slice(1) === key;
     const index = names.findIndex((name) => name === key || isBare(name));

@@ -39,9 +39,11 @@ const drivers = {
   "better-sqlite3": () => better(require("better-sqlite3")),
   "better-sqlite3-13": () => better(require("better-sqlite3-13")),
   async "node:sqlite"() {
-    const { DatabaseSync, backup } = require("node:sqlite");
-    const db = new DatabaseSync(`${folder}/a.db`);
+    const { Database, DatabaseSync, Statement, backup } = require("node:sqlite");
+    const db = new Database(`${folder}/a.db`);
     addFunctions(db);
+    const select = db.prepare("select hex(?) as bytes, typeof(?) as type");
+    say(select instanceof Statement, select.get(Uint8Array.of(1, 2).buffer, undefined));
     say(
       await backup(db, `${folder}/b.db`),
       new DatabaseSync(`${folder}/b.db`).createTagStore().all`select x from t where x > ${1}`,
