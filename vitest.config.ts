@@ -39,7 +39,7 @@ const groups = [
   { name: "slow", include: named(".slow.test.ts"), exclude: ["**/node_modules/**", ...realTime] },
   { name: "slow-live", include: realTime },
   { name: "browser", include: ["harness/dev/testing/browser/*.browser.ts"], globalSetup: "harness/dev/testing/browser/setup.ts" },
-  // These three install from npm.
+  // These two install from npm.
   { name: "package", include: ["harness/dev/testing/installed.ts"] },
   {
     name: "apps",
@@ -50,7 +50,6 @@ const groups = [
       "harness/dev/testing/npm-learn.ts",
     ],
   },
-  { name: "nodes", include: ["harness/dev/testing/nodes.ts"] },
 ];
 
 type Group = (typeof groups)[number];

@@ -9,7 +9,7 @@ permissions:
 jobs:
   digests:
     runs-on: ubuntu-24.04
-    container: { image: "node:20-bookworm-slim", options: --privileged --init }
+    container: { image: "node:26-bookworm-slim", options: --privileged --init }
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v7

@@ -13,7 +13,7 @@ jobs:
   gate:
     runs-on: ubuntu-24.04
     # The tests expect the servers of Debian 12. bubblewrap needs the privileges, and orphans need the init process.
-    container: { image: "node:20-bookworm", options: --privileged --init --shm-size 2g }
+    container: { image: "node:26-bookworm", options: --privileged --init --shm-size 2g }
     timeout-minutes: 20
     strategy:
       fail-fast: false

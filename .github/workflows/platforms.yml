@@ -1,4 +1,4 @@
-# The README's commands on the other platforms and on newer versions of Node.js. `npm test` includes the pinned digests, in harness/run/digests.test.ts.
+# The README's commands on the other platforms and on the newest release of Node.js. `npm test` includes the pinned digests, in harness/run/digests.test.ts.
 name: platforms
 on:
   pull_request:
@@ -21,23 +21,19 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 22, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - run: npm ci
       - run: npm start
       - run: npm test
-  # The other workflows run on Node.js 20, the oldest that is supported.
-  nodes:
+  # The other workflows run on Node.js 26, the oldest that is supported.
+  newest-node:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [24, latest]
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: "${{ matrix.node }}", check-latest: true, package-manager-cache: false }
+        with: { node-version: latest, check-latest: true, package-manager-cache: false }
       - run: npm ci
       - run: npm start
       - run: npm test

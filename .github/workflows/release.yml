@@ -31,7 +31,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 20, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - name: Name this repository in the package, as provenance requires
         run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm ci && npm pack
@@ -49,9 +49,8 @@ jobs:
     steps:
       - uses: actions/download-artifact@v7
         with: { name: package }
-      # Trusted publishing needs npm 11.5.1 or newer, which comes with Node.js 24.
       - uses: actions/setup-node@v7
-        with: { node-version: 24, registry-url: "https://registry.npmjs.org", package-manager-cache: false }
+        with: { node-version: 26, registry-url: "https://registry.npmjs.org", package-manager-cache: false }
       - run: npm publish ./seedquake-*.tgz --provenance --access public
         env:
           # Only for the first release, because npm can trust a workflow only for a package that exists.

@@ -10,7 +10,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 20.20.2 }
+        with: { node-version: 26.15.1 }
       - run: npm ci
       - run: npx seedquake worker --queue "$QUEUE" --idle 1m
   campaign:
@@ -18,7 +18,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 20.20.2 }
+        with: { node-version: 26.15.1 }
       - run: npm ci
       - run: npx seedquake run --queue "$QUEUE" --time 5h --seed random
       - uses: actions/upload-artifact@v7

@@ -5,7 +5,7 @@ runs:
   steps:
     # The version is pinned, because the overlay edits Go's source and a new release may need new patterns.
     - uses: actions/setup-go@v6
-      with: { go-version: "1.26", cache: false }
+      with: { go-version: "1.27", cache: false }
     - uses: mamba-org/setup-micromamba@v2
       with: { init-shell: none }
     # The checkout belongs to the runner's user, and the steps run as root.

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 
 const lock = JSON.parse(readFileSync(join(import.meta.dirname, "../../../package-lock.json"), "utf8"));
-const packages = Object.entries<{ dev?: boolean; engines?: { node?: string } }>(lock.packages);
+const packages = Object.entries<{ engines?: { node?: string } }>(lock.packages);
 
 /** Understands `*`, `>=1.2.3`, `^1.2.3` and `1`, joined by `||`. Any other form admits nothing, and so fails the test. */
 function admits(range: string, major: number, minor: number): boolean {
@@ -16,12 +16,9 @@ function admits(range: string, major: number, minor: number): boolean {
   });
 }
 
-/** docs/internals/contributing.md says why the checkout needs these packages in these versions. A user installs neither. */
-const exceptions = ["@sqlite.org/sqlite-wasm", "eventsource-parser"];
-
-it("every package in the lock file accepts the oldest supported Node.js, with the documented exceptions", () => {
-  const [major, minor] = /(\d+)\.(\d+)/.exec(lock.packages[""].engines.node)!.slice(1).map(Number);
-  const refusing = packages.filter(([, { engines }]) => !admits(engines?.node ?? "*", major!, minor!));
-  expect(refusing.map(([name, { dev }]) => [name, dev])).toEqual(exceptions.map((name) => [`node_modules/${name}`, true]));
-  expect([">=22", "^18.0.0 || ^20.20.0"].map((range) => admits(range, 20, 19))).toEqual([false, false]);
+it("every package in the lock file accepts the oldest supported Node.js", () => {
+  const [major, minor = 0] = lock.packages[""].engines.node.match(/\d+/g).map(Number);
+  const refusing = packages.filter(([, { engines }]) => !admits(engines?.node ?? "*", major, minor));
+  expect(refusing.map(([name]) => name)).toEqual([]);
+  expect([">=28", "^24.0.0 || ^26.2.0"].map((range) => admits(range, 26, 0))).toEqual([false, false]);
 });

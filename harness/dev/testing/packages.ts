@@ -86,21 +86,6 @@ export const packageSets = {
   },
 } satisfies Record<string, PackageSet>;
 
-/** The major versions of Node that seedquake supports. */
-export const nodeVersions = ["20", "22", "24"] as const;
-/** npm's tag for the newest release of Node. */
-export const newestNode = "latest";
-/** Whether this process runs that major version of Node. */
-export const isRunningNode = (version: string): boolean => process.versions.node.startsWith(`${version}.`);
-
-/** Everything that the tests install. */
-export function allPackageSets(): readonly PackageSet[] {
-  return [
-    ...Object.values(packageSets),
-    ...[...nodeVersions, newestNode].filter((version) => !isRunningNode(version)).map(nodeOf),
-  ];
-}
-
 /** Puts the set's manifest and packages into `folder`. @throws Error with the installer's output if it fails */
 export function installSet(set: PackageSet, folder: string): void {
   const store = process.env["SEEDQUAKE_PACKAGES"];
@@ -115,11 +100,12 @@ export function installSet(set: PackageSet, folder: string): void {
     (entry.isDirectory() ? linkTree : copyFileSync)(join(stored, entry.name), join(folder, entry.name));
 }
 
-/** The path of Node's binary in this major version, which is installed below `folder` unless it is the running one. */
-export function installNode(version: string, folder: string): string {
-  if (isRunningNode(version)) return process.execPath;
-  installSet(nodeOf(version), join(folder, version));
-  return join(folder, version, "node_modules/node/bin/node");
+/** Installs the newest release of Node.js below `folder`, and returns its binary. Undefined unless its major version is above the running one. */
+export function installNewerNode(folder: string): string | undefined {
+  const newest = execFileSync("npm", ["view", "node", "version"], { encoding: "utf8" }).trim();
+  if (Number.parseInt(newest, 10) <= Number.parseInt(process.versions.node, 10)) return undefined;
+  installSet(nodeOf(newest), join(folder, newest));
+  return join(folder, newest, "node_modules/node/bin/node");
 }
 
 /** Returns the set's folder in `store`, after installing it if it is missing. Several processes may do so at once. */

@@ -1,5 +1,5 @@
 default:
-  image: node:24
+  image: node:26
   before_script:
     - npm ci --cache .npm --prefer-offline
   cache: &packages

@@ -8,7 +8,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       # Real processes run in a sandbox of bubblewrap, and Ubuntu restricts its namespaces by default.
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap

@@ -9,13 +9,13 @@ const reasons = new Map([
   ["Elle's histories", outsideData],
   ["recorded histories", outsideData],
   ["is one whole sentence when permission is denied (not for root, who may do everything)", "root may write anywhere"],
-  ["in Node.js > never restores an SQLite database that it has not created", "node:sqlite needs Node.js 22; the full run has it"],
+  ["a newer Node.js", "the newest release has the major version that runs all other tests"],
   ...["stub", "stand-in library", "program that stops faults"].map(
     (file) =>
       [`the ${file} in the repository is what its source compiles to`, "only the gcc of Debian 12 gives the same bytes"] as const,
   ),
   ["agrees with the kernel's counter for a server whose children do most of the work", "the kernel may not permit that counter"],
-  ["pinned digests of executables", "they hold for the C library, the compiler and the Redis of Debian 12, and Node.js 20"],
+  ["pinned digests of executables", "they hold for the C library, the compiler and the Redis of Debian 12, and Node.js 26"],
   ["a real Docker engine", "it needs root, and a system that permits new namespaces and cgroups"],
   ...["better-sqlite3", "sqlite3"].flatMap((driver) => [
     [`give the same values and errors as in ${driver}`, unbuilt] as const,

@@ -3,7 +3,7 @@
  * SEEDQUAKE_PACKAGES and the names of sets; without names, all sets are installed. A failed installation ends the process with an error.
  */
 
-import { allPackageSets, type PackageSet, packageSets, storeSet } from "../packages.ts";
+import { type PackageSet, packageSets, storeSet } from "../packages.ts";
 
 const [, , store, ...names] = process.argv;
 if (store === undefined) throw new Error("expected the folder for SEEDQUAKE_PACKAGES as the first argument");
@@ -14,4 +14,4 @@ function setNamed(name: string): PackageSet {
   return set;
 }
 
-for (const set of names.length === 0 ? allPackageSets() : names.map(setNamed)) storeSet(set, store);
+for (const set of names.length === 0 ? Object.values(packageSets) : names.map(setNamed)) storeSet(set, store);

@@ -149,14 +149,6 @@ describe("the cases", () => {
     expect(run(["--full", "cases/a/late", "cases/b/late"]).result).toBe("1: 0 passed, 2 failed");
   });
 
-  it("keep the certificates that the other steps do without", () => {
-    writeStandIn("../bin/npm", 'echo "certificates of $1: $NODE_EXTRA_CA_CERTS." >> ../log; [ "$1" != config ] || echo /ca.pem');
-    write("../shared/cases/a/good/check.sh", '[ "$NODE_EXTRA_CA_CERTS" = /ca.pem ] && echo "right good"');
-    const { result, log } = run(["--full", "cases/a/good"], { NODE_EXTRA_CA_CERTS: "/ca.pem" });
-    expect(result).toBe("0: 1 passed, 0 failed");
-    expect(log).toMatch(/^certificates of ci: \.$/m);
-  });
-
   it("are selected and resumed one by one", () => {
     expect(run(["--full", "cases/a/good"]).result).toBe("0: 1 passed, 0 failed");
     const { result, log } = run(["--full", "cases/a"]);

@@ -1,4 +1,4 @@
-/** Other computers on this one: further versions of Node.js, arm64 under qemu, and Windows under Wine. */
+/** Other computers on this one: arm64 under qemu, and Windows under Wine. */
 
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync, readFileSync, rmSync } from "node:fs";

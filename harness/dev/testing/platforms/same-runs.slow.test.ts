@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { protocols } from "../../../../protocols/index.ts";
 import { writeTarball } from "../../../cli/init/pack.ts";
 import { writeFiles, writeIdleScenario } from "../../../hosts/nodejs/testing/project.ts";
-import { installNode, isRunningNode, nodeVersions } from "../packages.ts";
+import { installNewerNode } from "../packages.ts";
 import { arm64, type Computer, runNode, runSeedquake, thisComputer, windows } from "./computers.ts";
 
 const root = join(import.meta.dirname, "../../../..");
@@ -111,13 +111,11 @@ describe("every included protocol, two apps and a page", () => {
     expect(Object.values(expected).map(([system]) => system)).toEqual(expect.arrayContaining(protocols.map(({ name }) => name)));
   });
 
-  it.each(nodeVersions.filter((version) => !isRunningNode(version)))(
-    "have the same digests on Node.js %s, in India and in Turkish",
-    (version) => {
-      const computer: Computer = { node: [installNode(version, folder)], env: { TZ: "Asia/Kolkata", LC_ALL: "tr_TR.UTF-8" } };
-      expect(digestsOn(computer, newProject(), paths)).toEqual(expected);
-    },
-  );
+  it("have the same digests on the newest Node.js, in India and in Turkish", () => {
+    const node = installNewerNode(folder) ?? process.execPath;
+    const computer: Computer = { node: [node], env: { TZ: "Asia/Kolkata", LC_ALL: "tr_TR.UTF-8" } };
+    expect(digestsOn(computer, newProject(), paths)).toEqual(expected);
+  });
 });
 
 describe.each([

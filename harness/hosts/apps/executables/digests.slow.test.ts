@@ -27,7 +27,7 @@ describe("pinned digests of executables", () => {
   it("a server in C under the faults that it tolerates", async ({ skip }) => {
     // Without debug information, which would hold the path of this checkout.
     const program = compile("register", folder, "-g0");
-    skip(hashOf(program, libc) !== "fe3df1947f40", "another compiler, C library or version of Node.js");
+    skip(hashOf(program, libc) !== "db334c60a054", "another compiler, C library or version of Node.js");
     write(
       "db.app.ts",
       'import { defineApp } from "seedquake/app";',
@@ -38,23 +38,23 @@ describe("pinned digests of executables", () => {
     );
     const workload = "workload: { register: { operations: 12, within: 300ms, mix: { read: 1, write: 1 } } }";
     const scenario = write("db.yaml", "app: ./db.app.ts", workload, "supports: [persistence]", "faults: [tolerated]");
-    expect(await digestOf(scenario)).toBe("9ce644f0f5b03c75");
+    expect(await digestOf(scenario)).toBe("833c9e6c8da16817");
   });
 
   it("Redis under a power cut", async ({ skip }) => {
     const libraries = ["libjemalloc.so.2", "libcrypto.so.3", "libssl.so.3"].map((name) => join("/lib/x86_64-linux-gnu", name));
-    skip(hashOf("/usr/bin/redis-server", libc, ...libraries) !== "86962a62398e", "another Redis, library or version of Node.js");
+    skip(hashOf("/usr/bin/redis-server", libc, ...libraries) !== "9dd7045fa3ba", "another Redis, library or version of Node.js");
     for (const name of ["redis", "redis-sentinel"])
       cpSync(join(import.meta.dirname, "../../../../scenarios/live", name), join(folder, name), { recursive: true });
-    expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("4a48bfb3bf8d07cc");
+    expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("89aad547fbec63df");
   });
 
   it("a compose file of three services under power cuts", async ({ skip }) => {
     const programs = ["/bin/busybox", "/usr/bin/redis-server", "/usr/bin/redis-cli", "/usr/bin/setpriv"];
-    skip(hashOf(...programs, libc) !== "c1d76dc67331", "another BusyBox, Redis, library or version of Node.js");
+    skip(hashOf(...programs, libc) !== "086c9302ab63", "another BusyBox, Redis, library or version of Node.js");
     cpSync(join(import.meta.dirname, "../../containers/common/testing/example"), folder, { recursive: true });
     const layers = [shellFiles(), installedFiles(["redis-server", "redis-cli", "setpriv"])];
     await writeArchive(join(folder, "images.tar"), [{ name: "example:1", layers }]);
-    expect(await digestOf("counter.yaml")).toBe("7dd4f5d7e48f9af4");
+    expect(await digestOf("counter.yaml")).toBe("9f6eadd838fefdf9");
   });
 });

@@ -11,7 +11,6 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runPage } from "../../../../hosts/browser/testing/pages.ts";
 import { writeFiles } from "../../../../hosts/nodejs/testing/project.ts";
-import { installNode } from "../../packages.ts";
 import { executable, missing } from "../tabs.ts";
 import { ChromiumProfile } from "./chromium.ts";
 import { filesOfWs } from "./simulated.ts";
@@ -99,9 +98,8 @@ describe.skipIf(!isPresent)("outside data", { timeout: 600_000, retry: 2 }, () =
     }
   }
 
-  /** The WebSocket of Node.js 20 is experimental, and that of 22 has had errors in its events. */
   async function inNode(...args: string[]): Promise<Outcomes> {
-    const { stdout } = await promisify(execFile)(installNode("24", folder), ["real-node.js", ...args], { cwd: folder });
+    const { stdout } = await promisify(execFile)(process.execPath, ["real-node.js", ...args], { cwd: folder });
     return toOutcomes(stdout);
   }
 
