@@ -9,7 +9,7 @@ import { type Address, QueueError } from "./address.ts";
 import { tickMs } from "./messages.ts";
 
 /** The versions that the tests run. An app may use others, so package.json asks for none. */
-export const testedPackages = { bullmq: "6.9.0", ioredis: "6.2.0" } as const;
+export const testedPackages = { bullmq: "6.9.14", ioredis: "6.2.0" } as const;
 
 export interface Libraries {
   readonly bullmq: typeof BullMQ;
