@@ -132,6 +132,17 @@ describe("a bug", () => {
     expect(runOnce(prepare(read, catalogue), read.explicit!.seed).digest).toBe(run.digest);
   });
 
+  it.each([
+    ["n2-is-silent", /; the glue must respond with ctx\.reply\.$/],
+    ["n2-falls-silent", /; its last response to a read came at [\d.]+s\.$/],
+    [
+      "n2-reads-slowly",
+      /; its response to the read at \S+ came after the clients' `timeout`, so raise that if a read may take longer than 300ms\.$/,
+    ],
+  ] as const)("%s gets the advice that fits its earlier reads", (bug, advice) => {
+    expect(runOnce(prepared({ bug }), 1).violation?.sentence).toMatch(advice);
+  });
+
   it("in glue that never responds gives no verdict", () => {
     expect(runOnce(prepared({ bug: "all-are-silent" }), 1)).toMatchObject({
       verdict: "unknown",

@@ -105,6 +105,7 @@ export function recordedOperation(operation: ClientOperation): RecordedOperation
     recorded.infoAtUs = operation.returnedAtUs;
     recorded.infoAt = operation.returned;
     if (operation.timedOut) recorded.timedOut = true;
+    if (operation.hasLateResponse) recorded.hasLateResponse = true;
   }
   if (reason !== undefined) recorded.reason = reason;
   return recorded;

@@ -24,6 +24,8 @@ export interface RecordedOperation extends Operation<Op, unknown> {
   readonly reason?: string;
   /** The client stopped waiting because no response came in time. */
   readonly timedOut?: true;
+  /** Its response came after that. */
+  readonly hasLateResponse?: true;
   /** If an app has several servers: the server that the client was given, and to which it sent the operation. */
   readonly sentTo?: NodeId | undefined;
 }

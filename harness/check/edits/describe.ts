@@ -169,6 +169,17 @@ function describeIsolated(isolated: readonly NodeId[]): string {
   return ` ${listWords(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, check that the glue starts the library's synchronization, with the correct URL and document.`;
 }
 
+/** What the earlier reads of a replica say about one that has had no response. `own`: the operations of that replica. */
+function explainSilence(own: readonly RecordedOperation[]): string {
+  const heard = own.findLast(
+    ({ input, outcome, hasLateResponse }) => input.f === "read" && (outcome === "ok" || hasLateResponse),
+  );
+  if (heard === undefined) return "the glue must respond with ctx.reply";
+  if (heard.outcome === "ok") return `its last response to a read came at ${formatTime(heard.returnedAtUs)}`;
+  const late = `its response to the read at ${formatTime(heard.invokedAtUs)} came after the clients' \`timeout\``;
+  return `${late}, so raise that if a read may take longer than ${formatTime(heard.infoAtUs! - heard.invokedAtUs)}`;
+}
+
 /** Says what became of the last read of the first of these replicas. It has no full stop. */
 export function describeSilence(replicas: readonly NodeId[], circumstances: Circumstances): string {
   const { history, comparison } = circumstances;
@@ -176,7 +187,7 @@ export function describeSilence(replicas: readonly NodeId[], circumstances: Circ
   const last = history.findLast(({ id }) => id === comparison.reads[replicas[0]!]);
   const who = listWords(replicas);
   const waited = describeWait(circumstances);
-  if (last?.outcome !== "fail") return `${who} did not respond to a read ${waited}; the glue must respond with ctx.reply`;
+  if (last?.outcome !== "fail") return `${who} did not respond to a read ${waited}; ${explainSilence(history.filter(isOwn))}`;
   if (!comparison.unavailable.includes(replicas[0]!))
     return `${who} failed a read ${waited}: ${shortened(last.reason ?? "", 200)}`;
   const state = history.some((operation) => isOwn(operation) && operation.outcome === "ok")

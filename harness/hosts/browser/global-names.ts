@@ -56,6 +56,15 @@ export const workerGlobals: readonly string[] = [
   ...["importScripts", "close", "FileReaderSync"],
 ];
 
+/** The events for which a window has an attribute such as `onload`, apart from `error`. */
+export const windowEvents: readonly string[] = [
+  ...["beforeunload", "blur", "focus", "load", "message", "messageerror", "offline", "online"],
+  ...["pagehide", "pageshow", "storage", "unload", "unhandledrejection"],
+];
+
+/** What the script of a page may assign without `window`. */
+export const pageHandlers: readonly string[] = [...windowEvents, "error"].map((type) => `on${type}`);
+
 /** What the script of a worker may assign without `self`. */
 export const workerHandlers: readonly string[] = [
   ...["onmessage", "onmessageerror", "onconnect", "onerror", "onunhandledrejection"],

@@ -1,6 +1,7 @@
 /** A page as the process of a tab's machine, from its load to its end. It neither exits when it is idle, nor dies of an error. */
 
 import type { Version } from "../../sim/model/rollout.ts";
+import type { TcpStack } from "../machine/network/tcp.ts";
 import type { MachineOptions } from "../machine/options.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
@@ -12,6 +13,7 @@ import { describeLoss } from "./disk.ts";
 import { PageLoad } from "./page-load.ts";
 import type { Departure } from "./profile.ts";
 import type { TabEnding } from "./tab.ts";
+import { tcpWith } from "./tcp.ts";
 import { openWindow, type PageWindow } from "./window.ts";
 import { WorkerProcess } from "./workers/process.ts";
 import type { WorkerThread } from "./workers/thread.ts";
@@ -61,6 +63,7 @@ export function withPage(run: BrowserRun, options: PageOptions): MachineOptions<
 }
 
 export class PageProcess extends NodeProcess {
+  override readonly tcp: TcpStack;
   private readonly run: BrowserRun;
   private readonly load: PageLoad;
   private window: PageWindow | undefined;
@@ -71,6 +74,15 @@ export class PageProcess extends NodeProcess {
     super(machine, { ...options, program: { ...program, start: ([runtime]) => this.evaluate(options, runtime as Runtime) } });
     this.run = run;
     this.load = new PageLoad(run, machine, this.app, new URL(options.url));
+    const { threads } = this.load.slot;
+    // The connection of a beacon outlives its page.
+    this.tcp = tcpWith(machine.tcp, (call) =>
+      threads.isHolding && !this.isDead ? threads.hold(() => this.isDead || this.deliver(call)) : call(),
+    );
+  }
+
+  override get nextMs(): number | undefined {
+    return this.load.slot.threads.isProcessPaused ? undefined : super.nextMs;
   }
 
   /** An unloaded page has no state to inspect, although its tab may still finish transactions. */

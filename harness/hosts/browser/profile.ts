@@ -5,7 +5,7 @@ import type { BrowserStrike, TargetWorker } from "../../sim/model/pages.ts";
 import { type BrowserCrash, type Loss, ProfileDisk } from "./disk.ts";
 import { CookieStore } from "./network/cookies.ts";
 import type { Tab, TabEnding, WorkerEnding, WorkerIdentity } from "./tab.ts";
-import { TabThreads } from "./workers/threads.ts";
+import { type TabMachines, TabThreads } from "./workers/threads.ts";
 
 /** How a person ends a page. With `isTimed`, that takes the longest possible time. */
 export interface Departure {
@@ -50,9 +50,9 @@ export class TabSlot {
   readonly sessions = new Map<string, Map<string, string>>();
   readonly threads: TabThreads;
 
-  constructor(id: NodeId, wake: () => void) {
+  constructor(id: NodeId, machines: TabMachines) {
     this.id = id;
-    this.threads = new TabThreads(id, wake);
+    this.threads = new TabThreads(id, machines);
   }
 
   get isHidden(): boolean {
@@ -79,13 +79,13 @@ export class Profile {
   readonly maxHopMs: number;
   private readonly origins = new Map<string, Map<unknown, unknown>>();
 
-  /** `speed`: a random integer. `nowUs`: the time of the run. `wake`: makes the machine of a tab look for new tasks. */
-  constructor(name: string, tabs: readonly NodeId[], speed: number, nowUs: () => number, wake: (tab: NodeId) => void) {
+  /** `speed`: a random integer. `nowUs`: the time of the run. */
+  constructor(name: string, tabs: readonly NodeId[], speed: number, nowUs: () => number, machines: TabMachines) {
     this.name = name;
     this.cookies = new CookieStore((names, user, undo) =>
       this.disk.addCookie({ ...(user === "script" && { beganAtUs: nowUs() }), atUs: nowUs(), subject: () => names, undo }),
     );
-    this.slots = tabs.map((id) => new TabSlot(id, () => wake(id)));
+    this.slots = tabs.map((id) => new TabSlot(id, machines));
     this.maxHopMs = hopLimitsMs[speed % hopLimitsMs.length]!;
   }
 

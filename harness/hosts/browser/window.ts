@@ -9,6 +9,7 @@ import { createDocument, createLocation, type PageDocument } from "./apis/surrou
 import { createWebStorage } from "./apis/web-storage.ts";
 import type { ScriptHost } from "./bundle/run.ts";
 import { openDom } from "./dom/index.ts";
+import { windowEvents } from "./global-names.ts";
 import { defineErrorHandler, openScope } from "./global-scope.ts";
 import { handleErrors } from "./page-errors.ts";
 import type { PageLoad } from "./page-load.ts";
@@ -31,8 +32,7 @@ class Window extends PageTarget {
   }
 }
 
-const windowEvents = "beforeunload blur focus load message messageerror offline online pagehide pageshow storage unload";
-defineHandlers(Window, [...windowEvents.split(" "), "unhandledrejection"]);
+defineHandlers(Window, windowEvents);
 defineErrorHandler(Window);
 
 /** Makes the window's events follow the state of its tab. Returns `finishLoading`. */

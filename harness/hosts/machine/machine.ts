@@ -321,6 +321,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     return this.options.control?.isSupervised === true;
   }
 
+  get worksDuringPause(): boolean {
+    return this.options.threads?.()?.worksDuringPause === true;
+  }
+
   get restartPolicy(): RestartPolicy | undefined {
     return this.options.control?.restartPolicy;
   }
@@ -466,7 +470,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   /** No process is started on a machine that is paused. */
   protected restart(): void {
     if (this.current !== undefined || this.isKilled || this.staysDown) return;
-    const waitMs = this.progress.isStopped ? restartMs.min : this.life?.skipStart?.();
+    const isPaused = this.progress.isStopped || this.options.threads?.()?.isProcessPaused === true;
+    const waitMs = isPaused ? restartMs.min : this.life?.skipStart?.();
     if (waitMs !== undefined) this.kernel.after(waitMs, () => this.restart());
     else {
       this.life?.onRestartDue?.();

@@ -71,6 +71,10 @@ export interface Process {
 
 /** Code that runs on a machine beside its process, and may outlive it: the workers of a browser. */
 export interface Threads extends Pick<Process, "nextMs"> {
+  /** Whether some of them go on while a fault pauses the process. */
+  readonly worksDuringPause: boolean;
+  /** Whether such a pause lasts now. */
+  readonly isProcessPaused: boolean;
   /** Does one piece of the work that is due now, of the process or of a thread. Returns false if there was none. */
   runDue(process: Process | undefined): boolean;
 }

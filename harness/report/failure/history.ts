@@ -3,6 +3,7 @@
  */
 
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
+import { withEndsAtRestarts } from "../cause/faults/crash.ts";
 import type { RunFile, Words } from "../reporter.ts";
 import { wordsOf } from "../reporter.ts";
 import { json } from "../words/text.ts";
@@ -58,7 +59,7 @@ function nemesisEvents({ plan, trace, maintenance = [] }: TracedRun): { readonly
   const events: { after: number; event: Event }[] = [];
   const notInHistory = new Set(maintenance.map(({ id }) => id));
   let after = 0;
-  for (const record of trace) {
+  for (const record of withEndsAtRestarts(trace)) {
     const common = { process: "nemesis", type: "info", key: null, time: ns(record.atUs) } as const;
     if (record.kind === "invoke" || record.kind === "return") after += notInHistory.has(record.op) ? 0 : 1;
     else if (record.kind === "heal") events.push({ after, event: { ...common, f: "heal", value: null } });

@@ -3,7 +3,7 @@
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { endOfStop } from "../cause/faults/crash.ts";
+import { endOfStop, withEndsAtRestarts } from "../cause/faults/crash.ts";
 import { type Cause, causeFor, headlineFor } from "../cause/index.ts";
 import { splitChange, stateChanges } from "../cause/state-changes.ts";
 import { heading, judgedTrace } from "../reported-run.ts";
@@ -134,7 +134,7 @@ function rowsOf(trace: readonly TraceRecord[], states: States, grid: Grid, run: 
 
 /** The column names, then the rows. Only the file adds a heading and the legend. */
 export function timeline(run: TracedRun, scenario: Scenario, words: Words): string[] {
-  const trace = judgedTrace(run);
+  const trace = withEndsAtRestarts(judgedTrace(run));
   const columns = columnsOf(scenario, trace);
   const timeWidth = Math.max(2, ms(trace.at(-1)?.atUs ?? 0).length);
   const share = Math.floor((screen - timeWidth - 1) / Math.max(1, columns.length)) - 1;

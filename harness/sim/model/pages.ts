@@ -85,6 +85,8 @@ export interface PageEvent {
   readonly missedBy?: readonly NodeId[];
   /** For a load in a scenario with `old`. A tab may get a version before the rollout has reached it. */
   readonly version?: Version;
+  /** For the start of a worker: the numbers of the connections that it opens. The list grows during the run. */
+  readonly connections?: readonly number[];
   /** For the end of a page. */
   readonly ending?: "reload" | "close";
 }

@@ -105,7 +105,7 @@ export class HandlerCalls {
       watches.trigger(node, "after", "transfer", "");
     watches.trigger(node, "before", "receive", name);
     // A fault that began at this moment may have crashed or paused the node, or cut the link.
-    if (node.up && !node.isHalted) {
+    if (node.up && !node.holdsBack(event)) {
       this.handleMessage(node, event);
       watches.trigger(node, "after", "receive", name);
     } else this.putBack(node, event);

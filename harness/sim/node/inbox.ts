@@ -21,6 +21,13 @@ interface Dependencies {
   readonly effectRunner: EffectRunner;
 }
 
+/** Removes the oldest event that need not wait for the end of a pause. */
+function takeWaiting(node: SimNode): ScheduledEvent | undefined {
+  if (!node.isPausedInPart) return node.waiting.shift();
+  const place = node.waiting.findIndex((event) => !node.holdsBack(event));
+  return place < 0 ? undefined : node.waiting.splice(place, 1)[0];
+}
+
 export class Inbox {
   private readonly deps: Dependencies;
 
@@ -46,7 +53,7 @@ export class Inbox {
       transport.drop(event, "down");
       return;
     }
-    if (!node.isHalted && node.busy === undefined) {
+    if (!node.holdsBack(event) && node.busy === undefined) {
       calls.handle(node, event);
       return;
     }
@@ -82,6 +89,11 @@ export class Inbox {
     this.drain(node);
   }
 
+  /** Makes a node run its due tasks, in a separate event. */
+  wake(node: SimNode): void {
+    this.deps.timers.set(node, "resume", undefined, node.clock.elapsedUs(this.deps.loop.nowUs), 0, 0, undefined);
+  }
+
   /** No fault pauses the node any more. */
   nodeResumed(node: SimNode): void {
     if (node.busy === undefined) this.drain(node);
@@ -97,7 +109,7 @@ export class Inbox {
     const { loop, calls } = this.deps;
     node.punctualSinceUs = node.clock.elapsedUs(loop.nowUs);
     while (loop.stop === undefined && node.up && !node.isHalted && node.busy === undefined) {
-      const next = node.waiting.shift();
+      const next = takeWaiting(node);
       if (next !== undefined) {
         if (next.kind !== eventKind.timer) calls.handle(node, next);
         else {

@@ -239,6 +239,8 @@ export class Lifecycle {
       if (recorder.tracing) recorder.record(node.id, 0, { kind: "pause" });
     }
     node.pausedBy.add(id);
+    // The simulator does not see which tasks of that part have to wait.
+    if (node.isPausedInPart) this.deps.faultEffects.count(id);
     if (node.code!.isSupervised !== true) return;
     this.deps.faultEffects.count(id);
     this.queueOrder(node, { order: "pause", meaning: "pause", by: undefined });
@@ -253,6 +255,7 @@ export class Lifecycle {
     this.deps.lives?.record(node, "resumed");
     recorder.addToDigest(digestKind.resume, node.key, 0);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "resume" });
+    if (node.code!.worksDuringPause === true) inbox.wake(node);
     if (node.code!.isSupervised === true) this.queueOrder(node, { order: "resume", meaning: "resume", by: undefined });
     else inbox.nodeResumed(node);
   }

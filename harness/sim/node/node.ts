@@ -4,7 +4,7 @@ import type { MembershipChange, NodeId, Request } from "../../protocol.ts";
 import type { Effects } from "../contract/effects.ts";
 import type { GuardedContext } from "../contract/guards.ts";
 import { hashText } from "../core/chance.ts";
-import type { ScheduledEvent } from "../model/events.ts";
+import { eventKind, type ScheduledEvent } from "../model/events.ts";
 import type { ActionPlace, Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 import type { MachineNode, MachineOrder } from "../servers/machine.ts";
@@ -146,7 +146,17 @@ export class SimNode implements NodeIdentity {
 
   /** Whether the node's handlers wait for the end of a pause. */
   get isHalted(): boolean {
-    return this.pausedBy.size > 0 && this.code?.isSupervised !== true;
+    return this.pausedBy.size > 0 && this.code?.isSupervised !== true && !this.isPausedInPart;
+  }
+
+  /** See `worksDuringPause` of a machine. */
+  get isPausedInPart(): boolean {
+    return this.pausedBy.size > 0 && this.code?.worksDuringPause === true;
+  }
+
+  /** Whether this event waits for the end of a pause. */
+  holdsBack({ kind, from }: ScheduledEvent): boolean {
+    return this.isPausedInPart ? kind === eventKind.order || from?.isClient === true : this.isHalted;
   }
 
   /** Drops the state of a node whose run is over. */

@@ -104,6 +104,11 @@ export interface MachineNode extends Node {
    * supervisor carries out between two handlers, since one handler has the effects of several containers.
    */
   readonly isSupervised?: boolean;
+  /**
+   * Whether a pause stops only a part of the machine. Orders and the requests of clients then wait, but it still gets packets and timers, and
+   * must itself keep that part from running. A timer wakes it when the pause is over.
+   */
+  readonly worksDuringPause?: boolean;
   /** With `isSupervised`: whether that container runs. */
   mayKill?(order: ContainerKill): boolean;
   /** For a container: how long an orderly stop with its own grace period takes at most, in µs. */

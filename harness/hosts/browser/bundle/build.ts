@@ -20,7 +20,7 @@ import {
 } from "../../nodejs/modules/bundle.ts";
 import type { NodeUse } from "../../nodejs/modules/node-use.ts";
 import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
-import { workerGlobals, workerHandlers } from "../global-names.ts";
+import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
 import { siteFoldersOf } from "./html.ts";
@@ -73,7 +73,7 @@ function buildOptions(entry: string, { from, mode, isWorker, html }: ScriptOptio
       "process.env.NODE_ENV": `${helpers}.env.NODE_ENV`,
       "process.env": `${helpers}.env`,
       "import.meta.glob": globFunction,
-      ...(isWorker && Object.fromEntries(workerHandlers.map((name) => [name, `globalThis.${name}`]))),
+      ...Object.fromEntries((isWorker ? workerHandlers : pageHandlers).map((name) => [name, `globalThis.${name}`])),
     },
     keepNames: true,
     banner: { js: scriptHead },

@@ -1,12 +1,12 @@
 /** The process of a worker: its globals, its script and its sockets. */
 
-import type { Connection, SocketEnd, TcpStack } from "../../machine/network/tcp.ts";
+import type { Connection, TcpStack } from "../../machine/network/tcp.ts";
 import type { ProcessHost } from "../../machine/process.ts";
-import type { AppProcess } from "../../nodejs/app-process.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { NodeProcess } from "../../nodejs/node-process.ts";
 import { serveFilesOf } from "../network/site-files.ts";
 import type { WorkerEnding } from "../tab.ts";
+import { tcpWith } from "../tcp.ts";
 import { WorkerLoad } from "./load.ts";
 import { openWorkerScope } from "./scope.ts";
 import type { WorkerThread } from "./thread.ts";
@@ -14,29 +14,13 @@ import type { WorkerThread } from "./thread.ts";
 /** How long a worker takes to load its script, in ms. Chromium needs a few for a small one. */
 const startMs = { min: 1, max: 20 };
 
-/** The machine's TCP as a worker uses it. Its connections call the worker, and do not end with the page. `open` collects them. */
-function tcpOf(tcp: TcpStack, app: AppProcess, open: Set<Connection>): TcpStack {
-  const connect: TcpStack["connect"] = (peer, port, end, ...rest) => {
-    const inWorker: SocketEnd = {
-      connected: () => app.act(() => end.connected()),
-      data: (bytes) => app.act(() => end.data(bytes)),
-      ended: () => app.act(() => end.ended()),
-      failed: (code, during) => app.act(() => end.failed(code, during)),
-      drained: () => app.act(() => end.drained()),
-    };
-    const connection = tcp.connect(peer, port, inWorker, ...rest);
-    connection.isOfThread = true;
-    open.add(connection);
-    return connection;
-  };
-  return Object.assign(Object.create(tcp) as TcpStack, { connect });
-}
-
 export class WorkerProcess extends NodeProcess {
   override readonly tcp: TcpStack;
   readonly load: WorkerLoad;
   private readonly thread: WorkerThread;
   private readonly connections = new Set<Connection>();
+  /** Their numbers, by which a report knows the sender of a request. */
+  private readonly numbers: number[] = [];
 
   /** Call it in a handler of the machine. */
   constructor(machine: ProcessHost, thread: WorkerThread) {
@@ -44,7 +28,15 @@ export class WorkerProcess extends NodeProcess {
     const program = { file: options.url.href, start: ([runtime]: readonly unknown[]) => this.evaluate(runtime as Runtime) };
     super(machine, { program, env: () => from.app.env });
     this.thread = thread;
-    this.tcp = tcpOf(machine.tcp, this.app, this.connections);
+    const { threads } = thread.slot;
+    const pass = (call: () => void): void =>
+      thread.kind === "dedicated" && threads.isHolding ? threads.hold(() => this.app.act(call)) : this.app.act(call);
+    this.tcp = tcpWith(machine.tcp, pass, (connection) => {
+      // It does not end with the page.
+      connection.isOfThread = true;
+      this.connections.add(connection);
+      this.numbers.push(connection.number);
+    });
     this.app.nodeHost = undefined;
     // A blob has the origin of its page, and is no base for other URLs.
     this.load = new WorkerLoad(
@@ -73,7 +65,7 @@ export class WorkerProcess extends NodeProcess {
   private async evaluate(node: Runtime): Promise<void> {
     const { thread, load } = this;
     const { script, type, onEvaluated } = thread.options;
-    load.state("worker-start", () => ({ text: "starts" }), { worker: thread.label });
+    load.state("worker-start", () => ({ text: "starts", connections: this.numbers }), { worker: thread.label });
     load.site = script.site;
     serveFilesOf(this.app, script.site);
     const scope = openWorkerScope(load, node, thread.options);

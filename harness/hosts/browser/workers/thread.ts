@@ -66,8 +66,7 @@ export class WorkerThread implements Resident, WorkerIdentity {
     this.slot = [from.slot, ...from.profile.slots].find(({ threads }) => threads.machine !== undefined) ?? from.slot;
     this.serial = ++this.slot.threads.lastSerial;
     this.profile.workers.add(this);
-    this.slot.threads.residents.add(this);
-    this.slot.threads.wake();
+    this.slot.threads.add(this);
   }
 
   get nextMs(): number | undefined {

@@ -3,13 +3,16 @@
  *
  * The machine asks for one task at a time. Of the tasks that are due together, those of the page run first. What decides the interleaving is
  * the seeded time that a message, the start of a worker and each request to the browser take.
+ *
+ * Shared and service workers belong to the profile. Once a machine has run one, a pause of its tab no longer halts the machine. It stops only
+ * the page and the dedicated workers: their tasks do not run, and what their sockets report is *held* until the pause is over.
  */
 
 import type { NodeId } from "../../../protocol.ts";
 import type { PageFact } from "../../../sim/model/pages.ts";
 import type { Process, ProcessHost, Threads } from "../../machine/process.ts";
 import { currentProcess } from "../../nodejs/app-process.ts";
-import type { WorkerEnding } from "../tab.ts";
+import type { WorkerEnding, WorkerKind } from "../tab.ts";
 
 /** The process in which a worker runs. */
 export interface ResidentProcess extends Pick<Process, "nextMs" | "runDue"> {
@@ -24,12 +27,20 @@ export interface ResidentProcess extends Pick<Process, "nextMs" | "runDue"> {
 
 /** A worker, as its machine sees it. */
 export interface Resident {
+  readonly kind: WorkerKind;
   /** When its next task is due, in ms of the machine's stopwatch. */
   readonly nextMs: number | undefined;
   /** Starts it if it is new, and schedules the tasks that others have posted. */
   emptyInbox(): void;
   runDue(): boolean;
   end(how: "power-cut"): void;
+}
+
+/** The machines of all tabs. */
+export interface TabMachines {
+  /** Makes one look for new tasks. */
+  wake(tab: NodeId): void;
+  isPaused(tab: NodeId): boolean;
 }
 
 export class TabThreads implements Threads {
@@ -41,24 +52,50 @@ export class TabThreads implements Threads {
   /** Set when a task has changed what the profile shares, so that the machine's handler must end before the next task. */
   mustYield = false;
   lastSerial = 0;
+  worksDuringPause = false;
   private readonly id: NodeId;
-  private readonly wakeMachine: () => void;
+  private readonly tabs: TabMachines;
   private readonly deferred: (() => void)[] = [];
+  private readonly held: (() => void)[] = [];
 
-  constructor(id: NodeId, wakeMachine: () => void) {
+  constructor(id: NodeId, tabs: TabMachines) {
     this.id = id;
-    this.wakeMachine = wakeMachine;
+    this.tabs = tabs;
+  }
+
+  get isProcessPaused(): boolean {
+    return this.worksDuringPause && this.tabs.isPaused(this.id);
+  }
+
+  /** Whether what a socket of the page or of a dedicated worker reports must be passed to `hold`. */
+  get isHolding(): boolean {
+    return this.held.length > 0 || this.isProcessPaused;
   }
 
   get nextMs(): number | undefined {
     let next = this.deferred.length > 0 ? this.machine?.elapsed() : undefined;
-    for (const { nextMs } of this.residents) if (nextMs !== undefined && (next === undefined || nextMs < next)) next = nextMs;
+    for (const { nextMs } of this.awake) if (nextMs !== undefined && (next === undefined || nextMs < next)) next = nextMs;
     return next;
+  }
+
+  private get awake(): Iterable<Resident> {
+    return this.isProcessPaused ? [...this.residents].filter(({ kind }) => kind !== "dedicated") : this.residents;
+  }
+
+  add(resident: Resident): void {
+    this.residents.add(resident);
+    this.worksDuringPause ||= resident.kind !== "dedicated";
+    this.wake();
+  }
+
+  /** Does `work` in a handler of the machine when the pause is over. */
+  hold(work: () => void): void {
+    this.held.push(work);
   }
 
   /** Makes the machine look for new tasks. It does so anyway after each task of its own. */
   wake(): void {
-    if (currentProcess()?.host.id !== this.id) this.wakeMachine();
+    if (currentProcess()?.host.id !== this.id) this.tabs.wake(this.id);
   }
 
   /** Does `work` in a handler of the machine, unless that loses its power first. */
@@ -67,24 +104,26 @@ export class TabThreads implements Threads {
   }
 
   runDue(page: Process | undefined): boolean {
+    if (this.held.length > 0 && !this.isProcessPaused) for (const work of this.held.splice(0)) work();
     if (this.residents.size === 0 && this.deferred.length === 0) return this.runPage(page);
     for (const work of this.deferred.splice(0)) work();
-    for (const resident of this.residents) resident.emptyInbox();
+    for (const resident of this.awake) resident.emptyInbox();
     const { mustYield } = this;
     if (this.runPage(page)) return true;
-    if (!mustYield) for (const resident of this.residents) if (resident.runDue()) return true;
+    if (!mustYield) for (const resident of this.awake) if (resident.runDue()) return true;
     return false;
   }
 
   cutPower(): void {
     this.machine = undefined;
     this.deferred.length = 0;
+    this.held.length = 0;
     this.mustYield = false;
     for (const resident of [...this.residents]) resident.end("power-cut");
   }
 
   private runPage(page: Process | undefined): boolean {
-    if (page?.runDue() === true) return true;
+    if (!this.isProcessPaused && page?.runDue() === true) return true;
     this.mustYield = false;
     return false;
   }

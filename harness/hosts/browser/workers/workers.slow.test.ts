@@ -95,6 +95,43 @@ test.each(["close", "kill", "terminate"])(
   },
 );
 
+/** It prints after 1.5 s, and when `slowServer` has responded. */
+const busy = (name: string): string => `setTimeout(() => console.log("${name} timer"), 1500);
+  fetch("http://server:3000/").then((response) => response.text()).then(() => console.log("${name} response"));`;
+const slowServer =
+  'import { createServer } from "node:http"; createServer((_, response) => setTimeout(() => response.end("late"), 1000)).listen(3000);';
+
+test.each([
+  ["shared", 'new SharedWorker("/other.js");'],
+  ["service", 'navigator.serviceWorker.register("/other.js");'],
+])("a pause of a tab stops its page and its dedicated worker, but not a %s worker", async (_, create) => {
+  const { timed, run } = await runPage({
+    page: `setTimeout(() => { ${create} new Worker("/own.js"); ${busy("page")} }, 200);`,
+    files: { "public/own.js": busy("own"), "public/other.js": busy("other") },
+    server: slowServer,
+    faults: [{ pause: "tab", at: "500ms", for: "2500ms" }],
+    forMs: 4_000,
+  });
+  const lines = timed("tab").map((line) => ({ ms: Number.parseInt(line, 10), text: line.replace(/^\d+ /, "") }));
+  const between = (fromMs: number, toMs: number): string[] =>
+    [...new Set(lines.flatMap(({ ms, text }) => (ms > fromMs && ms < toMs ? text : [])))].sort();
+  expect(between(500, 3_000)).toEqual(["other response", "other timer"]);
+  expect(between(2_999, 3_010)).toEqual(["own response", "own timer", "page response", "page timer"]);
+  expect(run.verdict).toBe("valid");
+});
+
+test("a reload of a paused tab waits for the end of the pause, although its shared worker runs", async () => {
+  const { timed } = await runPage({
+    page: 'new SharedWorker("/other.js"); onpagehide = () => console.log("leaves");',
+    files: { "public/other.js": "setInterval(() => {}, 100);" },
+    faults: [
+      { pause: "tab", at: "500ms", for: "1s" },
+      { terminate: "tab", at: "700ms", for: "50ms" },
+    ],
+  });
+  expect(timed("tab")).toEqual(["1500 leaves"]);
+});
+
 test("a shared worker ends with its last tab, and closes its socket", async () => {
   const faults = [
     { close: "tab1", at: "300ms", for: "2s" },

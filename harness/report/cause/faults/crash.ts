@@ -107,3 +107,25 @@ export function durationText(trace: Trace, record: TraceRecord): string {
   if (end === undefined) return trace.some(({ kind }) => kind === "heal") ? ", permanently" : "";
   return `${record.kind === "crash" ? ", restarts after" : " for"} ${formatRoughDuration(end.atUs - record.atUs)}`;
 }
+
+/**
+ * A fault that stops nodes for some time is over when the last of them has restarted. The run records its end only at the heal, where it
+ * undoes what is left. This moves that record to the restart, so the numbers of the result's records are no longer their places.
+ */
+export function withEndsAtRestarts(trace: Trace): Trace {
+  const crashes = Map.groupBy(
+    trace.filter((record) => record.kind === "crash").filter(({ why }) => why === undefined),
+    ({ by }) => by,
+  );
+  const moved = new Map<TraceRecord, TraceRecord>();
+  for (const end of trace) {
+    if (end.kind !== "fault" || end.phase !== "end" || end.what !== "") continue;
+    const restarts = crashes.get(end.id)?.map((crash) => endOfStop(trace, crash) ?? end) ?? [end];
+    const last = restarts.reduce((latest, one) => (one.n > latest.n ? one : latest));
+    if (last.atUs < end.atUs) moved.set(end, last);
+  }
+  const after = Map.groupBy(moved.keys(), (end) => moved.get(end));
+  return trace.flatMap((record) =>
+    moved.has(record) ? [] : [record, ...(after.get(record) ?? []).map((end) => ({ ...end, atUs: record.atUs }))],
+  );
+}

@@ -5,6 +5,7 @@ import type { Content } from "../../../sim/model/contents.ts";
 import type { NodeState, TraceRecord } from "../../../sim/model/trace.ts";
 import { isRecord } from "../../../text/data.ts";
 import { orElse } from "../../../text/or-else.ts";
+import { actorOf, connectionOwners, isTabFact } from "../../words/actors.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { control, hasBinary } from "./encoded.ts";
@@ -26,6 +27,9 @@ export interface Carrier {
   /** For a write or a state: what it replaces, which includes the places that begin with it. The first item is the owner. */
   readonly place?: readonly string[];
   readonly to?: string;
+  /** The worker of a browser that has sent or written it at `node`, and the one that gets it at `to`. */
+  readonly worker?: string | undefined;
+  readonly toWorker?: string | undefined;
   /** The deliveries with which a message became readable for its receiver. */
   readonly arrivals: RecordOf<"deliver">[];
   /** It arrived at a connection that was closed. */
@@ -76,11 +80,16 @@ function hasHiddenPart(data: unknown): boolean {
 
 export const asJson = (data: unknown): string => orElse(() => JSON.stringify(data) ?? "", '"..."');
 
-function messagesIn(send: RecordOf<"send">): Carrier[] {
+type Owners = ReturnType<typeof connectionOwners>;
+
+function messagesIn(send: RecordOf<"send">, ownerOf: Owners): Carrier[] {
   const { node, to, message, shown, contents, tcp } = send;
   const common = { kind: "message", record: send, node, to } as const;
-  if (tcp !== undefined)
-    return (contents ?? []).map((one) => ({ ...common, name: one.name ?? "a message", ...fromContent(one), arrivals: [] }));
+  if (tcp !== undefined) {
+    const { c } = message as { readonly c: number };
+    const ends = { ...common, worker: ownerOf(node, c), toWorker: ownerOf(to, -c) };
+    return (contents ?? []).map((one) => ({ ...ends, name: one.name ?? "a message", ...fromContent(one), arrivals: [] }));
+  }
   const isOpaque = hasHiddenPart(shown ?? message) || (shown !== undefined && hasHiddenPart(message) && isOnlyName(shown));
   const data = shown ?? message;
   return [{ ...common, name: messageName(send), data, ...(shown !== undefined && { raw: message }), isOpaque, arrivals: [] }];
@@ -95,11 +104,12 @@ const pageKinds: Readonly<Record<string, Carrier["kind"]>> = {
 
 function writesIn(record: TraceRecord): Carrier[] {
   const common = { kind: "write", record, node: record.node, arrivals: [] as Carrier["arrivals"] } as const;
-  if (record.kind === "fact" && record.page?.contents !== undefined) {
+  if (isTabFact(record) && record.page.contents !== undefined) {
     const { contents, profile, subject = "" } = record.page;
     return contents.map(({ place, ...content }) => ({
       ...common,
       kind: pageKinds[record.name]!,
+      worker: record.page.worker && actorOf(record),
       name: place === undefined ? subject : [place.at(-1), ...place.slice(-2, -1)].join(" in "),
       ...fromContent(content, true),
       ...(place !== undefined && record.name === "storage-commit" && { place: [profile, ...place] }),
@@ -154,6 +164,11 @@ class Deliveries {
   private readonly sent = new Map<number | string, readonly Carrier[]>();
   private readonly streams = new Map<number, { next: number; readonly early: Set<number> }>();
   private readonly byArrival = new Map<number, Carrier[]>();
+  private readonly ownerOf: Owners;
+
+  constructor(ownerOf: Owners) {
+    this.ownerOf = ownerOf;
+  }
 
   /** Returns the messages that are new. */
   send(record: RecordOf<"send">): readonly Carrier[] {
@@ -167,7 +182,7 @@ class Deliveries {
     }
     const key = record.tcp === undefined ? record.n : `${c} ${n}`;
     if (this.sent.has(key) || (record.tcp !== undefined && record.tcp !== "data")) return [];
-    const messages = messagesIn(record);
+    const messages = messagesIn(record, this.ownerOf);
     this.sent.set(key, messages);
     return messages;
   }
@@ -196,7 +211,7 @@ class Deliveries {
 /** In the order of the run, up to the violation. What clients send and get is left out, since their operations show it. */
 export function carriersOf({ trace, states, history, violation, story }: TracedRun): Carrier[] {
   const clients = new Set(history.map(({ client }) => client));
-  const deliveries = new Deliveries();
+  const deliveries = new Deliveries(connectionOwners(trace));
   const all = trace.flatMap((record) => {
     if (clients.has(record.node)) return [];
     const isLate = record.atUs > violation!.atUs;

@@ -60,6 +60,12 @@ export function messageText(carrier: Carrier, value?: Value): string {
   return `${visible(name)} ${contentsText(carrier, isInName ? undefined : value)}`.trim();
 }
 
+export const senderOf = ({ worker, node }: Carrier): string => worker ?? node;
+export const receiverOf = ({ toWorker, to }: Carrier): string | undefined => toWorker ?? to;
+
+/** The node of a sighting, or the worker that has acted there. */
+export const actorIn = ({ how, carrier, node }: Sighting): string => (how === "in" ? carrier.toWorker : carrier.worker) ?? node;
+
 /** What became of a message, as the end of a sentence. Empty if it arrived. */
 export function fateOf({ arrivals, isRefused, isLate }: Carrier): string {
   if (arrivals.length === 0) return isLate ? ", which arrives only after the violation" : ", which never arrives";
@@ -73,7 +79,7 @@ export function emptyReadText({ request, response }: EmptyRead, value: Value): s
   const result = response.record.kind === "send" && response.record.tcp !== undefined ? contentsText : messageText;
   // A short value is sought only in some fields, and may be in another.
   const without = tokenPattern(value).test(asJson(response.data)) ? "" : ` without ${formatData(value)}`;
-  return `responds to ${messageText(request)} from ${request.node}${without}: ${result(response)}`;
+  return `responds to ${messageText(request)} from ${senderOf(request)}${without}: ${result(response)}`;
 }
 
 const placeOf = ({ name, record }: Carrier): string => visible(record.kind === "append" ? createdAs(name) : name);
@@ -84,7 +90,7 @@ function errorOf({ record }: Carrier): string {
 
 /** A sighting as a step of its node. */
 export function sightingText({ how, carrier }: Sighting, value: Value): string {
-  const { kind, node, to, name, data } = carrier;
+  const { kind, name, data } = carrier;
   const item = formatData(value);
   if (kind === "state")
     return how === "drop" ? `no longer has ${item} in its state` : `has ${item} in its state${how === "back" ? " again" : ""}`;
@@ -92,8 +98,8 @@ export function sightingText({ how, carrier }: Sighting, value: Value): string {
     return data === ""
       ? `deletes ${placeOf(carrier)}, which had ${item}`
       : `overwrites ${placeOf(carrier)}, which had ${item}, with ${contentsText(carrier)}`;
-  if (how === "in") return `receives ${messageText(carrier, value)} from ${node}`;
-  if (kind === "message") return `sends ${messageText(carrier, value)} to ${to}${fateOf(carrier)}`;
+  if (how === "in") return `receives ${messageText(carrier, value)} from ${senderOf(carrier)}`;
+  if (kind === "message") return `sends ${messageText(carrier, value)} to ${receiverOf(carrier)}${fateOf(carrier)}`;
   const contents = contentsText(carrier, name.includes(String(value)) ? undefined : value);
   if (kind === "write") return `writes ${contents} to ${placeOf(carrier)}`;
   if (kind === "statement") return `runs ${contents}${errorOf(carrier)}`;
@@ -102,14 +108,16 @@ export function sightingText({ how, carrier }: Sighting, value: Value): string {
 }
 
 /** "shyFly last appears at 12.000 ms, when server received it from device2." A state is seen only when it gains the value, and may keep it. */
-function lastSightingSentence({ how, carrier, record, node }: Sighting, item: string): string {
+function lastSightingSentence(sighting: Sighting, item: string): string {
+  const { how, carrier, record } = sighting;
+  const node = actorIn(sighting);
   if (carrier.kind === "state") return `${item} came into the state of ${node} at ${ms(record.atUs)} ms.`;
   const sentTo = (record.kind === "fact" && record.page?.sentTo) || [];
   const did = {
     message:
       how === "in" && !carrier.isRefused
-        ? `${node} received it from ${carrier.node}`
-        : `${carrier.node} sent it to ${carrier.to}`,
+        ? `${node} received it from ${senderOf(carrier)}`
+        : `${senderOf(carrier)} sent it to ${receiverOf(carrier)}`,
     write: `${node} wrote it to ${placeOf(carrier)}`,
     abort: `${node}'s write of it was aborted`,
     statement: `${node} used it in a statement`,
@@ -143,7 +151,7 @@ function endingOf(trail: Trail, last: Sighting, hasHidden: boolean): string[] {
   const seconds = new Set([...Map.groupBy(received, ({ node }) => node).values()].map((own) => own[1]));
   const twice = received.find((one) => seconds.has(one));
   if (fate === "repeated" && twice !== undefined)
-    return [`${twice.node} received ${item} a second time at ${ms(twice.record.atUs)} ms, from ${twice.carrier.node}.`];
+    return [`${actorIn(twice)} received ${item} a second time at ${ms(twice.record.atUs)} ms, from ${senderOf(twice.carrier)}.`];
   const drop = sightings.findLast(({ how, record }) => how === "drop" && record.n >= last.record.n);
   const toReader = sinceRemoval(trail, received).findLast(({ node }) => node === reader);
   // A broadcast has no record of its arrival.

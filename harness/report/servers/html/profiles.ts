@@ -3,7 +3,7 @@
 import type { PageFact, pageMoments } from "../../../sim/model/pages.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { Lane } from "../../html/model.ts";
-import { actorOf, isTabFact } from "../cause/apps/pages.ts";
+import { actorOf, isTabFact } from "../../words/actors.ts";
 
 /** By tab. It is empty without pages. */
 export function profilesIn(trace: readonly TraceRecord[]): ReadonlyMap<string, string> {

@@ -12,6 +12,8 @@ export type Bug =
   | "never-sends"
   | "n2-is-silent"
   | "all-are-silent"
+  | "n2-falls-silent"
+  | "n2-reads-slowly"
   | "keeps-order-of-arrival"
   | "reads-a-constant"
   | "n2-refuses"
@@ -62,6 +64,9 @@ class Replica implements Node<{ readonly entries: readonly Entry[] }, EditOperat
     const { op } = request;
     const { bug } = this.#traits;
     if (bug === "all-are-silent" || (bug === "n2-is-silent" && this.#ctx.id === "n2")) return;
+    if (bug === "n2-falls-silent" && this.#ctx.id === "n2" && this.#ctx.elapsed() > 8_000) return;
+    if (bug === "n2-reads-slowly" && this.#ctx.id === "n2" && op.f === "read")
+      return void this.#ctx.setTimer(`read ${request.id}`, 30_000, request);
     if (bug === "n2-refuses" && this.#ctx.id === "n2" && op.f !== "read") return void this.#ctx.fail(request, "no");
     if (bug === "finds-nothing" && op.f === "remove") return void this.#ctx.reply(request, false);
     if (op.f !== "read") this.edit(`${op.f === "add" ? "+" : "-"}${op.item}`);
@@ -76,9 +81,10 @@ class Replica implements Node<{ readonly entries: readonly Entry[] }, EditOperat
     if (news.length > 0) this.save();
   }
 
-  onTimer(name: string): void {
+  onTimer(name: string, data: unknown): void {
     const ctx = this.#ctx;
     const { bug } = this.#traits;
+    if (name.startsWith("read ")) return void ctx.reply(data as Request, this.read());
     if (name !== "send") {
       this.save();
       return;

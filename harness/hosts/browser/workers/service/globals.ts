@@ -1,5 +1,6 @@
 /** The globals that only a service worker has, and the messages that it gets. */
 
+import { notice } from "../../../nodejs/diagnostics/notices.ts";
 import { type Message, pack, unpack } from "../../apis/ports.ts";
 import type { PageFetch } from "../../network/fetch.ts";
 import type { WorkerScope } from "../load.ts";
@@ -120,6 +121,8 @@ export function postToWorker(from: KnownClient | ServiceVersion, to: ServiceVers
   const isClient = from instanceof KnownClient;
   to.fire({
     describe: () => `a message from ${isClient ? from.load.id : "a service worker"}`,
+    onRejection: (reason) =>
+      notice("possible-cause", `the service worker ${to.choice.url.pathname} has failed to handle a message: ${reason}`),
     create(scope) {
       const source = isClient ? describeClient(from, to, scope) : running.get(scope)!.view.workerOf(from);
       const init = { ...unpack(scope.load, message), origin: scope.load.url.origin, source };

@@ -95,9 +95,11 @@ export class OriginWorkers {
     return [...this.clients].filter(({ load }) => load.worker === undefined && load.isAlive);
   }
 
-  /** The page beside which a worker starts. */
+  /** The page beside which a worker starts. The machine of a paused tab may be halted. */
   get host(): PageLoad {
-    return this.pages.at(-1)?.load ?? this.lastPage;
+    const { pages, run } = this;
+    const isAwake = ({ load }: Client): boolean => load.slot.threads.worksDuringPause || !run.cluster.isPaused(load.id);
+    return (pages.findLast(isAwake) ?? pages.at(-1))?.load ?? this.lastPage;
   }
 
   hopMs(): number {

@@ -9,11 +9,10 @@ import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { type Carrier, carriersOf } from "../../../cause/trail/carriers.ts";
 import { lastSighting, type Sighting, sinceRemoval, type Trail, trailOf } from "../../../cause/trail/index.ts";
-import { emptyReadText, fateOf, messageText, sightingText } from "../../../cause/trail/words.ts";
+import { actorIn, emptyReadText, fateOf, messageText, receiverOf, senderOf, sightingText } from "../../../cause/trail/words.ts";
 import { callerOfSharedWrite, placeText } from "../../../words/events.ts";
 import { ms, visible } from "../../../words/text.ts";
 import { connectionOf, editRequests } from "./owners.ts";
-import { actorOf, isTabFact } from "./pages.ts";
 
 const max = { sightings: 9, ofEdits: 4, next: 4, lost: 2 } as const;
 /** Messages this close in time may have to do with each other, in µs. */
@@ -32,8 +31,8 @@ interface Draft {
 const sendDraft = (carrier: Carrier): Draft => ({
   record: carrier.record,
   carrier,
-  who: carrier.node,
-  text: `sends ${messageText(carrier)} to ${carrier.to}${fateOf(carrier)}`,
+  who: senderOf(carrier),
+  text: `sends ${messageText(carrier)} to ${receiverOf(carrier)}${fateOf(carrier)}`,
 });
 
 const isBecauseOf = ({ kind, record }: Carrier, n: number): boolean =>
@@ -41,16 +40,16 @@ const isBecauseOf = ({ kind, record }: Carrier, n: number): boolean =>
 
 /** An arrival whose send is shown does not repeat the contents. A change of state names the message that made it. */
 function sightingDraft(sighting: Sighting, { value, carriers }: Trail, shown: readonly Sighting[]): Draft {
-  const { how, carrier, record, node } = sighting;
-  const draft = { record, carrier, who: isTabFact(record) ? actorOf(record) : node, text: sightingText(sighting, value) };
+  const { how, carrier, record } = sighting;
+  const draft = { record, carrier, who: actorIn(sighting), text: sightingText(sighting, value) };
   if (carrier.kind === "state") {
     const input = carriers.findLast(({ arrivals }) => arrivals.some(({ n }) => n === record.n || n === record.follows));
-    return input === undefined ? draft : { ...draft, text: `${draft.text}, after ${messageText(input)} from ${input.node}` };
+    return input === undefined ? draft : { ...draft, text: `${draft.text}, after ${messageText(input)} from ${senderOf(input)}` };
   }
   if (how !== "in") return draft;
   const sentAt = `${ms(carrier.record.atUs)} ms`;
   const text = shown.some((one) => one.carrier === carrier && one.how === "out")
-    ? `receives what ${carrier.node} sent at ${sentAt}`
+    ? `receives what ${senderOf(carrier)} sent at ${sentAt}`
     : `${draft.text}${record.atUs - carrier.record.atUs >= longInFlightUs ? `, sent at ${sentAt}` : ""}`;
   return { ...draft, text: carrier.isRefused ? `${text}, on a connection that it has closed` : text };
 }

@@ -4,16 +4,16 @@
  */
 
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
-import type { PageEvent, PageFact } from "../../../../sim/model/pages.ts";
+import type { PageFact } from "../../../../sim/model/pages.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { listWords } from "../../../../text/lists.ts";
 import { endOfStop } from "../../../cause/faults/crash.ts";
 import type { CauseStep } from "../../../cause/step.ts";
+import { trailOf } from "../../../cause/trail/index.ts";
+import { actorOf, isTabFact, type TabFact } from "../../../words/actors.ts";
 import { placeText, type RecordOf } from "../../../words/events.ts";
 import { cut, formatRoughDuration, visible } from "../../../words/text.ts";
 import { editRequests } from "./owners.ts";
-
-type TabFact = RecordOf<"fact"> & { readonly name: PageFact; readonly page: PageEvent };
 
 const max = { steps: 14, ofGroup: 5, length: 220 } as const;
 /** The same write this often in a run is a heartbeat or a poll. */
@@ -22,13 +22,6 @@ const minRepeats = 6;
 const nearUs = 1_000_000;
 /** Libraries put hashes in the names of databases. */
 const longHash = /([0-9a-f]{8})[0-9a-f]{32,}/g;
-
-export const isTabFact = (record: TraceRecord): record is TabFact => record.kind === "fact" && record.page !== undefined;
-
-/** Who has stated the fact. Only a dedicated worker belongs to the tab on whose machine it runs. */
-export function actorOf({ node, page: { worker, profile } }: TabFact): string {
-  return worker === undefined ? node : `${worker.startsWith("worker") ? node : profile}'s ${worker}`;
-}
 
 const named = (facts: readonly TabFact[], ...names: PageFact[]): TabFact[] => facts.filter(({ name }) => names.includes(name));
 
@@ -66,13 +59,26 @@ function serviceSteps(facts: readonly TabFact[], requests: readonly TraceRecord[
   ];
 }
 
+/** The first unexpected end of a worker after each of the last steps of the wrong item in its profile. A run that was not shrunk has many others. */
+function workerEndsAfterItem(run: TracedRun, facts: readonly TabFact[]): TabFact[] {
+  const profiles = new Map(facts.map(({ node, page }) => [node, page.profile]));
+  const ends = named(facts, "worker-end").filter(({ data }) => ["kill", "power-cut", "timeout"].includes(Object(data).how));
+  const sightings = trailOf(run)?.sightings.filter(({ node, carrier }) => profiles.has(node) && carrier.kind !== "state") ?? [];
+  return sightings
+    .slice(-max.ofGroup)
+    .flatMap(({ node, record }) => ends.find(({ n, page }) => n > record.n && page.profile === profiles.get(node)) ?? []);
+}
+
 /** The facts that are worth showing, the most important first. */
 function rankFacts(
-  { trace, violation }: TracedRun,
+  run: TracedRun,
   facts: readonly TabFact[],
   shown: readonly TraceRecord[],
   operations: readonly RecordedOperation[],
 ): TabFact[] {
+  const { trace, violation } = run;
+  const itemEnds = workerEndsAfterItem(run, facts);
+  const workerStops = named(facts, "worker-pause", "worker-end").filter(({ data }) => Object(data).how !== "orphan");
   const times = Map.groupBy(named(facts, "storage-commit"), ({ page }) => page.text.replace(/\d+/g, "#"));
   const allCommits = named(facts, "storage-commit");
   const item = violation!.data?.["item"];
@@ -94,7 +100,7 @@ function rankFacts(
   const groups = [
     withoutRepeats(named(facts, "uncaught-error")).slice(0, 2),
     named(facts, "storage-loss"),
-    named(facts, "worker-pause", "worker-end").filter(({ data }) => Object(data).how !== "orphan"),
+    itemEnds.length > 0 ? itemEnds : workerStops,
     withoutRepeats(named(facts, "service-worker-failure")),
     withoutRepeats(named(facts, "storage-abort")),
     named(ofItem, "storage-commit"),
@@ -108,6 +114,7 @@ function rankFacts(
     withoutRepeats(named(facts, "request-resend")).slice(0, 2),
     // What may have overwritten those writes.
     allCommits.filter((one) => writes.some((write) => write.n < one.n && isSameStore(write, one))).slice(-1),
+    workerStops,
     rare.filter(isDuring),
     loads.flatMap((load) => firstAfter(named(facts, "storage-read"), load.node, load, nearUs / 10)),
   ];
