@@ -17,11 +17,10 @@ export const sharedWithNode = [
   "FinalizationRegistry",
 ];
 
-/** What some version of Node.js has, and a simulated page does not. */
-export const hiddenGlobals = ["process", "Buffer", "setImmediate", "clearImmediate", "Navigator"];
-
-/** The same for standard APIs. They are no variables of a module, so that their use can be seen. */
-export const hiddenClasses = ["PerformanceObserver", "SharedArrayBuffer", "URLPattern"];
+/** The globals of Node.js that are undefined in a page or a worker, unless it has its own. See also `lackedDespiteNode`. */
+export const hiddenGlobals = "process Buffer setImmediate clearImmediate Navigator Storage localStorage sessionStorage".split(
+  " ",
+);
 
 /** Those of pages and of workers. */
 const scopeGlobals: readonly string[] = [
@@ -46,7 +45,7 @@ const scopeGlobals: readonly string[] = [
 export const pageGlobals: readonly string[] = [
   ...scopeGlobals,
   ...["window", "top", "parent", "opener", "Window", "document", "devicePixelRatio", "SharedWorker"],
-  ...["requestIdleCallback", "cancelIdleCallback", "Storage", "localStorage", "sessionStorage"],
+  ...["requestIdleCallback", "cancelIdleCallback"],
   ...["BeforeUnloadEvent", "FocusEvent", "PageTransitionEvent", "StorageEvent", "ServiceWorkerContainer"],
 ];
 

@@ -1,7 +1,10 @@
-import { describe, expect, it } from "vitest";
+import { execFileSync } from "node:child_process";
+import { runInNewContext } from "node:vm";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { classOf } from "../../observations/allow.ts";
 import { observationNotes } from "../../observations/notes.ts";
 import { groupNotes } from "../../text/notes.ts";
+import { isStandard } from "./standard-names.ts";
 import { runPage } from "./testing/pages.ts";
 
 const invariants = [{ never: "uncaught-error" }];
@@ -36,5 +39,55 @@ describe("an API that a page has looked for", () => {
   it("gives no verdict if the page uses it", async () => {
     const { run } = await runPage({ page: "new RTCPeerConnection();" });
     expect(run.unknown).toContain("the page needs RTCPeerConnection (");
+  });
+});
+
+describe("the globals of Node.js", () => {
+  /** The classes and functions of the web that pages share with Node.js. Simulate or hide any other that a new version adds. */
+  const shared = `Blob ByteLengthQueuingStrategy CompressionStream CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException
+    DecompressionStream Event File FormData Headers Performance PerformanceEntry PerformanceMark PerformanceMeasure
+    ReadableByteStreamController ReadableStream ReadableStreamBYOBReader ReadableStreamBYOBRequest ReadableStreamDefaultController
+    ReadableStreamDefaultReader Response SubtleCrypto TextDecoder TextDecoderStream TextEncoder TextEncoderStream TransformStream
+    TransformStreamDefaultController URL URLSearchParams WritableStream WritableStreamDefaultController WritableStreamDefaultWriter
+    atob btoa structuredClone`.split(/\s+/);
+  const inWorker = (code: string) => ({
+    page: 'new Worker(new URL("./worker.js", import.meta.url), { type: "module" });',
+    files: { "worker.js": `${code}\nexport {};` },
+  });
+  const scopes = [
+    ["page", (code: string) => ({ page: code })],
+    ["worker", inWorker],
+  ] as const;
+
+  it.each(scopes)("reach a %s only if they are known, and are the same with `self`", async (_, wrap) => {
+    const listing = "Object.getOwnPropertyNames(globalThis)";
+    // In a new process, because the test runner adds globals.
+    const printed = execFileSync(process.execPath, ["--input-type=module"], {
+      input: `console.log(${listing}.join())`,
+      encoding: "utf8",
+    });
+    const names = printed
+      .trim()
+      .split(",")
+      .filter((name) => !["global", "eval", "undefined", "NaN"].includes(name));
+    const ofLanguage: string[] = runInNewContext(listing);
+    vi.stubGlobal("ofNode", Object.fromEntries(names.map((name) => [name, Reflect.get(globalThis, name)])));
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const code = `for (const [name, value] of Object.entries({ ${names.map((name) => `${name}: typeof ${name} === "undefined" ? undefined : ${name}`)} }))
+      if (value !== self[name]) console.log("differs:" + name);
+      else if (value !== undefined && value === ofNode[name]) console.log(name);`;
+    const seen = (await runPage(wrap(code))).lines("tab");
+    expect(seen.filter((name) => !ofLanguage.includes(name)).sort()).toEqual(shared);
+    expect(seen.filter((name) => isStandard("window", name))).toEqual([]);
+  });
+
+  it.each(scopes)("give a %s the simulated time in Temporal", async (_, wrap) => {
+    const code = "console.log(self.Temporal.Now.instant().epochMilliseconds - Date.now(), Temporal.Now.timeZoneId());";
+    expect((await runPage(wrap(code))).lines("tab")).toEqual(["0 UTC"]);
+  });
+
+  it("do not excuse a worker that uses localStorage", async () => {
+    const { run } = await runPage(inWorker('localStorage.getItem("key");'));
+    expect(run.verdict).toBe("invalid");
   });
 });

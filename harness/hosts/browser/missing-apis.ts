@@ -10,8 +10,8 @@ import { endAfterRefusal } from "../nodejs/builtins/refused.ts";
 import { type AbsentApi, noteAbsentRead } from "../nodejs/lacking.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { lineOfError } from "../nodejs/places.ts";
-import { hiddenClasses } from "./global-names.ts";
-import { isStandard } from "./standard-names.ts";
+import { hiddenGlobals } from "./global-names.ts";
+import { isStandard, lackedDespiteNode } from "./standard-names.ts";
 
 /** A chain of calls may continue on the next lines. */
 const maxLineDistance = 3;
@@ -84,14 +84,13 @@ export function watchMissingGlobals(): void {
   });
   Object.setPrototypeOf(prototype, watcher);
   afterRun(() => Object.setPrototypeOf(prototype, base));
-  for (const name of hiddenClasses) hideFromPages(name);
+  for (const name of lackedDespiteNode) if (!hiddenGlobals.includes(name)) hideFromPages(name);
 }
 
-/** For a global that this Node.js has, so that V8 never reaches the proxy. */
+/** For a global that Node.js has, so that V8 never reaches the proxy. */
 function hideFromPages(name: string): void {
-  const before = Object.getOwnPropertyDescriptor(globalThis, name);
-  if (before === undefined) return;
   const usual: unknown = Reflect.get(globalThis, name);
+  const before = Object.getOwnPropertyDescriptor(globalThis, name)!;
   Object.defineProperty(globalThis, name, {
     configurable: true,
     get() {
