@@ -1,6 +1,10 @@
 /** Joins happy-dom into one script, which each load of a page with a DOM evaluates. See hosts/browser/dom/library.ts. */
 
 import { build, type Plugin } from "esbuild";
+import { fileOfLibrary } from "./libraries.ts";
+
+/** It is not among `onDemandLibraries`, which a process evaluates only once, and with the real modules of Node.js. */
+export const domLibraryFile: string = fileOfLibrary("happy-dom");
 
 const entry = `export { GlobalWindow, EventTarget, PropertySymbol } from "happy-dom";
   export { default as WindowBrowserContext } from "happy-dom/lib/window/WindowBrowserContext.js";`;
@@ -18,7 +22,7 @@ const provided: Plugin = {
 export async function bundleDomLibrary(): Promise<readonly string[]> {
   const { metafile } = await build({
     stdin: { contents: entry, resolveDir: "." },
-    outfile: "dist/harness/libraries/happy-dom.cjs",
+    outfile: domLibraryFile,
     bundle: true,
     platform: "node",
     format: "cjs",

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, type TestOptions } from "vit
 import { packedFiles } from "../../cli/init/pack.ts";
 import { lacks } from "../../hosts/live/databases/testing/servers.ts";
 import { writeFiles } from "../../hosts/nodejs/testing/project.ts";
+import { domLibraryFile } from "../build/dom-library.ts";
 import { entries } from "../build/entries.ts";
 import { fileOfLibrary, onDemandLibraries } from "../build/libraries.ts";
 import { protocolExample } from "./examples-in-docs.ts";
@@ -71,7 +72,6 @@ describe("the package", () => {
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/hosts/common/define.js", "harness/report/page/page.js"];
     others.push(
       "harness/workloads/servers/large-values.js",
-      "harness/libraries/happy-dom.cjs",
       "harness/hosts/common/sql-lists.js",
       "harness/hosts/common/maelstrom/node.js",
       "harness/protocol/calls.js",
@@ -94,7 +94,7 @@ describe("the package", () => {
       /^(?!testing\/)[^.]+\.ts$/.test(name),
     );
     others.push(...clients.map((name) => `harness/hosts/clients/${name.replace(/ts$/, "js")}`));
-    const libraries = onDemandLibraries.map(fileOfLibrary);
+    const libraries = [...onDemandLibraries.map(fileOfLibrary), domLibraryFile];
     expect(code.sort()).toEqual(
       [...entries.map(({ file }) => file), ...libraries, ...others.map((path) => `dist/${path}`)].sort(),
     );

@@ -70,8 +70,14 @@ export function openLibrary(window: Loose, href: string): Library {
   compiled ??= outsideProcess(compile);
   const event = createEventBase(window);
   const modules: Record<string, unknown> = {
-    ...{ event, buffer, url, util, "stream/web": { ReadableStream } },
-    ...{ net: { isIP }, vm: { Script: class {}, isContext: () => true }, crypto: window.crypto },
+    event,
+    buffer,
+    url,
+    util,
+    "stream/web": { ReadableStream },
+    net: { isIP },
+    vm: { Script: class {}, isContext: () => true },
+    crypto: window.crypto,
   };
   const { setTimeout, clearTimeout, setInterval, clearInterval, console } = window;
   const timers = { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate: setTimeout, clearImmediate: clearTimeout };
