@@ -6,8 +6,8 @@
  */
 
 import { createHash } from "node:crypto";
-import { realpathSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
 import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "../../common/cache.ts";
 import {
@@ -23,10 +23,10 @@ import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
-import { siteFoldersOf } from "./html.ts";
 import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
 import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
+import { siteOfHtml, siteOfScript } from "./site.ts";
 import { checkConstants } from "./vite-config.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile } from "./workers.ts";
 
@@ -85,10 +85,11 @@ function buildOptions(entry: string, { from, mode, isWorker, html }: ScriptOptio
 }
 
 /** `entry`: an absolute path, or the name of a package. @throws BundleError */
-export async function bundleScript(entry: string, given: ScriptOptions): Promise<ScriptBundle> {
-  const options = { ...given, root: realpathSync.native(given.root), from: realpathSync.native(given.from) };
-  const { root, html } = options;
-  const named = new NamedScripts(html?.base ?? "/", siteFoldersOf(html === undefined ? root : dirname(html.file)));
+export async function bundleScript(entry: string, given: Omit<ScriptOptions, "site">): Promise<ScriptBundle> {
+  const [root, from, html] = [realpathSync.native(given.root), realpathSync.native(given.from), given.html];
+  const script = isAbsolute(entry) && existsSync(entry) ? realpathSync.native(entry) : entry;
+  const options = { ...given, root, from, site: html === undefined ? siteOfScript(script, from, root) : siteOfHtml(html.file) };
+  const named = new NamedScripts(html?.base ?? "/", [...options.site.served, options.site.top]);
   const { program, hash, inputs, ...rest } = await bundleOne(entry, options, named);
   if (html !== undefined) await checkConstants(dirname(html.file), program.sources[program.entry]!.code);
   for (const script of html?.document.scripts ?? [])
@@ -104,9 +105,7 @@ export async function bundleScript(entry: string, given: ScriptOptions): Promise
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
   if (html !== undefined)
     hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
-  const folders = named.folders
-    .slice(0, html === undefined ? 1 : 2)
-    .map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
+  const folders = options.site.served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
   const site = { base: named.base, folders };
   const name =
     hashes.length === 0

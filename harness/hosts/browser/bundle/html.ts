@@ -6,12 +6,13 @@
  */
 
 import { readFileSync, realpathSync, statSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { join, relative } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import { type DefaultTreeAdapterTypes, parse } from "parse5";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts";
 import { isScriptType } from "../dom/limits.ts";
+import { siteOfHtml } from "./site.ts";
 
 export interface HtmlPage {
   /** The real path of the HTML file. */
@@ -36,9 +37,6 @@ function scriptsIn(node: DefaultTreeAdapterTypes.Node): Element[] {
   if (node.nodeName === "script") return [node as Element];
   return "childNodes" in node ? node.childNodes.flatMap(scriptsIn) : [];
 }
-
-/** The folders whose files are served at the base of a page, the first of which wins. `folder`: that of its HTML file. */
-export const siteFoldersOf = (folder: string): string[] => [join(folder, "public"), folder];
 
 /** `files`: what the role lists, of which one is HTML. `url`: that of the page. @throws BundleError */
 export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
@@ -69,8 +67,8 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     const path = unescapeUrl(address.pathname);
     // The source of a Vite project leaves the base out.
     const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
-    const found = siteFoldersOf(dirname(file))
-      .flatMap((folder) => names.map((name) => join(folder, name)))
+    const found = siteOfHtml(file)
+      .served.flatMap((folder) => names.map((name) => join(folder, name)))
       .find(isFile);
     if (found === undefined && type === "module") {
       const advice =

@@ -2,13 +2,14 @@
 
 import { existsSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild, ResolveResult } from "esbuild";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isPath, Resolver } from "../../nodejs/modules/resolve.ts";
 import type { HtmlPage } from "./html.ts";
 import { helpers } from "./script.ts";
+import type { Site } from "./site.ts";
 
 /** That of the modules which stand for a missing one, and throw when they run. */
 export const missingNamespace = "missing";
@@ -34,6 +35,7 @@ export interface ImportOptions {
   readonly root: string;
   /** The folder from which the entry is looked up. */
   readonly from: string;
+  readonly site: Site;
   /** Set for a page that is an HTML file. */
   readonly html?: HtmlPage;
   /** By the name of a package or the real path of a file: the path or the package that is loaded in its place. */
@@ -81,9 +83,8 @@ class Imports {
     const { path, errors, external } = await this.ask(name, resolveDir, kind);
     if (errors.length === 0 && !external) return (await this.substituteFor(path, importer)) ?? this.versionForBrowsers(path);
     // As in Vite, "/" is the project's folder, and also the folder of its public files.
-    const { html } = this.options;
-    const root = html === undefined ? this.options.root : dirname(html.file);
-    for (const folder of /^\/(?!\/)/.test(name) ? [root, join(root, "public")] : []) {
+    const { top, served } = this.options.site;
+    for (const folder of /^\/(?!\/)/.test(name) ? [top, ...served] : []) {
       const { path, suffix, errors } = await this.ask(`.${name}`, folder, kind);
       if (errors.length === 0) return { path, suffix };
     }

@@ -1,5 +1,6 @@
 /** The URLs of a page's files, for `?url` and `import.meta.url`. They keep the folders, so a URL relative to a module names the file beside it. */
 
+import { basename } from "node:path/posix";
 import { unescape as unescapeUrl } from "node:querystring";
 import type { PackedProgram } from "../../nodejs/modules/bundle.ts";
 
@@ -23,4 +24,9 @@ export function pathsInSite({ site, document, entry }: PackedProgram, pathname: 
   // A server does not serve hidden files, such as .env.
   if (/\0|(?:^|[/\\])\.(?!well-known\/)/.test(path)) return [];
   return site.folders.map((folder) => `${folder}/${path}`);
+}
+
+/** For a message: the first folder whose files are served. An absolute path would differ between machines. */
+export function publicFolderOf({ entry }: PackedProgram): string {
+  return `the folder public beside ${basename(entry)}`;
 }

@@ -4,6 +4,22 @@ import { runPage } from "../testing/pages.ts";
 /** Exports `add`. Every byte is below 128, so it can be written as text. */
 const wasm = Buffer.from("0061736d0100000001070160027f7f017f030201000707010361646400000a09010700200020016a0b", "hex").toString();
 
+describe("the folder public", () => {
+  const page = `console.log(await (await fetch("/data.txt")).text()); new Worker("/worker.js");`;
+  const inPublic = (folder: string) => ({ [`${folder}/data.txt`]: "data", [`${folder}/worker.js`]: 'console.log("worker");' });
+
+  it.each(["public", "web/public", "web/src/public"])("may be %s", async (folder) => {
+    const files = { "web/package.json": "{}", "web/src/page.js": page, ...inPublic(folder) };
+    const { lines } = await runPage({ page: "", role: { page: "./web/src/page.js" }, files });
+    expect(lines("tab")).toEqual(["data", "worker"]);
+  });
+
+  it("is named where a worker's script is missing", async () => {
+    const { run } = await runPage({ page: 'new Worker("/worker.js");' });
+    expect(run.unknown).toContain("a file in the folder public beside page.js");
+  });
+});
+
 describe("files beside a module", () => {
   it("are fetched by URL, also from a package and while offline, and other URLs reach the server", async () => {
     const page = `import url from "./a b.txt?url"; import { data } from "lib";
