@@ -10,6 +10,7 @@ import { join, relative } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import { type DefaultTreeAdapterTypes, parse } from "parse5";
 import { reportPaths } from "../../common/inputs.ts";
+import { decodeText } from "../../common/variables.ts";
 import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts";
 import { isScriptType } from "../dom/limits.ts";
 import { siteOfHtml } from "./site.ts";
@@ -30,7 +31,7 @@ export interface HtmlPage {
 
 type Element = DefaultTreeAdapterTypes.Element;
 
-export const isHtml = (name: string): boolean => /\.html?$/.test(name);
+export const isHtml = (name: string): boolean => /\.html?$/i.test(name);
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 
 function scriptsIn(node: DefaultTreeAdapterTypes.Node): Element[] {
@@ -43,7 +44,12 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
   const at = files.findIndex(isHtml);
   const file = realpathSync.native(files[at]!);
   reportPaths([file]);
-  const html = readFileSync(file, "utf8");
+  // As in a browser's parser, each line ends with LF.
+  const html = decodeText(readFileSync(file)).replace(/\r\n?/g, "\n");
+  if (html.trim() === "")
+    throw new BundleError(
+      `${relative(process.cwd(), file)}: expected HTML, found an empty file; restore it, or build the app again`,
+    );
   const { origin, pathname: base } = new URL(".", url);
   const [modules, inline, scripts] = [[] as string[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
   for (const { attrs, childNodes, sourceCodeLocation } of scriptsIn(parse(html, { sourceCodeLocationInfo: true }))) {
@@ -80,7 +86,7 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     else if (type === "module") modules.push(found);
     else {
       reportPaths([found]);
-      scripts.push({ text: readFileSync(found, "utf8"), file: found });
+      scripts.push({ text: decodeText(readFileSync(found)), file: found });
     }
   }
   const main = modules.find((one) => !one.startsWith(file));

@@ -10,6 +10,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { parse } from "acorn";
 import { reportPaths } from "../../common/inputs.ts";
+import { decodeText } from "../../common/variables.ts";
 import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { mapBeside } from "./built-maps.ts";
 import { urlPathOf } from "./urls.ts";
@@ -67,7 +68,7 @@ export function findNamedScripts(text: string, file: string, root: string, found
 /** The text of a file that runs without a bundler. */
 function plainTextOf(file: string): string | undefined {
   if (!/\.[cm]?js$/.test(file)) return undefined;
-  const text = readFileSync(file, "utf8");
+  const text = decodeText(readFileSync(file));
   // A UMD library mentions `require` too, and tests for it first.
   if (
     /\bimport\s*\(|\bprocess\.env\./.test(text) ||

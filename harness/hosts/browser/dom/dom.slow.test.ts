@@ -76,6 +76,18 @@ it("gives the values of CSS modules and of variables in the HTML, and serves no 
   expect(lines("tab")).toEqual(["big list list", "text/html", "null"]);
 });
 
+it("reads files as Windows saves them", async () => {
+  // `writeFiles` also writes bytes.
+  const utf16 = (text: string) => Buffer.from(`\ufeff${text}`, "utf16le") as unknown as string;
+  const files = {
+    "PAGE.HTML": utf16('<!doctype html>\r\n<pre>é\r\nb</pre><script src="/a.js"></script>'),
+    "public/a.js": utf16('console.log(JSON.stringify(document.querySelector("pre").textContent)); new Worker("/b.js");'),
+    "public/b.js": utf16('console.log("ü");'),
+  };
+  const { lines } = await runPage({ page: "", role: { page: "./PAGE.HTML" }, files });
+  expect(lines("tab")).toEqual(['"é\\nb"', "ü"]);
+});
+
 it.each([
   ["a link", 'document.querySelector("a").click();', '<a href="/other">a</a>', "navigates to https://app.test/other"],
   ["a form", 'document.querySelector("button").click();', "<form method=post><button></button></form>", "navigates to"],
@@ -149,6 +161,7 @@ it.each<[string, PageRun, string]>([
     'index.html:2: there is no file for the script "/no.js"',
   ],
   ["a list without HTML", { page: "", role: { page: ["./page.js", "./page.js"] } }, "exactly one HTML file"],
+  ["an empty file", withHtml("", "", { files: { "index.html": "" } }), "index.html: expected HTML, found an empty file"],
   ["a missing build", { page: "", role: { page: "./dist/index.html" } }, "build the app first"],
   ["a component of Vue", withHtml('import "./App.vue";', "", { files: { "App.vue": "" } }), "vite build --sourcemap"],
   [
