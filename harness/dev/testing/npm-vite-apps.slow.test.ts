@@ -103,7 +103,7 @@ it("lets user-event type into an empty field after its form has been reset", () 
   expect(run(project, "a.yaml", "--runs", "1").output).toContain("<b>");
 });
 
-it.each(["react-ts", "vue"])("init gives the template %s a scenario that passes", (template) => {
+it.each(["react-ts", "vue"])("init gives the template %s a scenario that asks for the glue", (template) => {
   const project = fromTemplate(template);
   const manifest = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
   writeFiles(project, {
@@ -114,5 +114,6 @@ it.each(["react-ts", "vue"])("init gives the template %s a scenario that passes"
   expect(out.includes("npx vite build --sourcemap")).toBe(template === "vue");
   if (template === "vue") build(project);
   const { status, output } = run(project, "--runs", "2");
-  expect(status, output).toBe(0);
+  expect(output).toMatch(/needs an edit that counts as saved.*the glue/);
+  expect(status, output).toBe(3);
 });

@@ -42,10 +42,12 @@ import { runNode } from "seedquake/node";
 
 const user = userEvent.setup({ delay: null });
 
+// Set this to true when the functions below fit your app. Until then no edit is made, so a run can find a crash, but cannot pass.
+const isAdapted = false;
+
 const actions = {
   async add(item) {
-    const [field] = screen.queryAllByRole("textbox");
-    if (field !== undefined) await user.type(field, \`\${item}{Enter}\`);
+    await user.type(screen.getByRole("textbox"), \`\${item}{Enter}\`);
     return null;
   },
   // Returns false if the item is not shown.
@@ -67,6 +69,7 @@ runNode(async (ctx) => {
   return {
     async onRequest(request) {
       const { f, item } = request.op;
+      if (!isAdapted) return f === "read" ? ctx.reply(request, []) : ctx.fail(request, "adapt scenarios/page.glue.mjs");
       last = last.then(() => actions[f](item));
       ctx.reply(request, await last);
     },
@@ -74,12 +77,10 @@ runNode(async (ctx) => {
 });
 `;
 
-const scenarioText = `description: the app loads and does not crash when its tabs are reloaded, closed, hidden and offline
+const scenarioText = `description: the app neither crashes nor loses an edit when its tabs are reloaded, closed, hidden and offline
 app: ./page.app.mjs
+# page.glue.mjs performs these operations. The result is inconclusive until you have adapted that file.
 workload: { edits: { operations: 20, within: 8s } }
-# Delete these two lines when page.glue.mjs adds and reads your app's items. Lost edits are not checked until then.
-check: invariants
-allow: [responses-not-checked]
 faults: [tolerated]
 runs: 20
 `;
@@ -95,8 +96,8 @@ export function initViteApp(project: string, base: Codebase): Written {
   mkdirSync(join(project, "scenarios"), { recursive: true });
   const files = Object.entries(texts).flatMap(([path, text]) => (writeGenerated(join(project, path), text) ? path : []));
   const lines = [
-    "found an app that Vite builds; scenarios/page.yaml loads it in two tabs, and checks only that it does not crash",
-    `to check that no edit is lost, adapt scenarios/page.glue.mjs, and add your server to scenarios/page.app.mjs; see ${guide}`,
+    "found an app that Vite builds; scenarios/page.yaml loads it in two tabs, and finds crashes",
+    `it cannot pass until it also checks that no edit is lost: adapt scenarios/page.glue.mjs, and add your server to scenarios/page.app.mjs; see ${guide}`,
     ...(plugins.length === 0
       ? []
       : [`the app needs ${plugins.join(", ")}, so its build is tested; build it before each run, also in CI`]),
