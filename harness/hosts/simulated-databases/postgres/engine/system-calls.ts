@@ -76,6 +76,14 @@ function fail(code: keyof typeof errorNumbers): never {
   throw new FileError(code);
 }
 
+/** The memory that a list of iovec structures points to. */
+function vectors(memory: Memory, list: number, count: number): Buffer[] {
+  const found: Buffer[] = [];
+  for (let at = list; found.length < count; at += 8)
+    found.push(memory.bytes.subarray(memory.int(at), memory.int(at) + memory.int(at + 4)));
+  return found;
+}
+
 /** The calls by the names of their imports. Those that begin with "fd_" return an error number, the others its negative. */
 export function fileCalls(caller: Caller): Record<string, Import> {
   const { memory } = caller;
@@ -88,19 +96,13 @@ export function fileCalls(caller: Caller): Record<string, Import> {
     caller.descriptors().set(fd, descriptor);
     return fd;
   };
-  const vectors = (list: number, count: number): Buffer[] => {
-    const found: Buffer[] = [];
-    for (let at = list; found.length < count; at += 8)
-      found.push(memory.bytes.subarray(memory.int(at), memory.int(at) + memory.int(at + 4)));
-    return found;
-  };
 
   const read = (fd: number, list: number, count: number, position: number, result: number): number => {
     const { path, entry } = opened(fd);
     if (path === "/dev/pipe") fail("EAGAIN");
     if (entry?.kind === "directory") fail("EISDIR");
     let done = 0;
-    for (const { byteOffset, length } of vectors(list, count)) {
+    for (const { byteOffset, length } of vectors(memory, list, count)) {
       const device = path.endsWith("random") && entry === undefined ? caller.random(length) : none;
       const bytes = entry === undefined ? device : caller.files().read(entry, position + done, length);
       caller.give(byteOffset, bytes);
@@ -111,7 +113,7 @@ export function fileCalls(caller: Caller): Record<string, Import> {
   };
   const write = (fd: number, list: number, count: number, position: number, result: number): number => {
     const { path, entry } = opened(fd);
-    const bytes = Buffer.concat(vectors(list, count));
+    const bytes = Buffer.concat(vectors(memory, list, count));
     if (entry !== undefined) caller.files().write(entry, path, position, bytes);
     else if (path === "/dev/stderr") caller.print(bytes.toString());
     caller.give(result, int32(bytes.length));

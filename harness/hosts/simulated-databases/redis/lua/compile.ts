@@ -1,6 +1,14 @@
 /** Turns the syntax tree of a Lua 5.1 script into closures. */
 
-import luaparse, { type Expression, type FunctionDeclaration, type Identifier, type Node, type Statement } from "luaparse";
+import luaparse, {
+  type BinaryExpression,
+  type Expression,
+  type FunctionDeclaration,
+  type Identifier,
+  type IfStatement,
+  type Node,
+  type Statement,
+} from "luaparse";
 import { notModelled } from "../errors.ts";
 import { asNumber, asString, type Callable, fail, isTrue, running, Table, typeOf, type Value } from "./values.ts";
 
@@ -135,16 +143,8 @@ class Compiler {
         return () => "break";
       case "DoStatement":
         return this.block(node.body);
-      case "IfStatement": {
-        const clauses = node.clauses.map((clause) => ({
-          test: clause.type === "ElseClause" ? () => true : this.one(clause.condition),
-          body: this.block(clause.body),
-        }));
-        return (frame) => {
-          for (const { test, body } of clauses) if (isTrue(test(frame))) return body(frame);
-          return undefined;
-        };
-      }
+      case "IfStatement":
+        return this.conditional(node);
       case "WhileStatement": {
         const [test, body] = [this.one(node.condition), this.block(node.body)];
         return (frame) => loop(() => (isTrue(test(frame)) ? body(frame) : "break"));
@@ -184,6 +184,17 @@ class Compiler {
       default:
         throw new SyntaxError(`[${lineOf(node)}:0] unexpected symbol`);
     }
+  }
+
+  private conditional(node: IfStatement): Step {
+    const clauses = node.clauses.map((clause) => ({
+      test: clause.type === "ElseClause" ? () => true : this.one(clause.condition),
+      body: this.block(clause.body),
+    }));
+    return (frame) => {
+      for (const { test, body } of clauses) if (isTrue(test(frame))) return body(frame);
+      return undefined;
+    };
   }
 
   private closure({ identifier, parameters, body }: FunctionDeclaration): Get<Callable> {
@@ -272,6 +283,27 @@ class Compiler {
     };
   }
 
+  private binary(node: BinaryExpression): Get {
+    const line = lineOf(node);
+    const [left, right, whatLeft, whatRight] = [
+      this.one(node.left),
+      this.one(node.right),
+      this.naming(node.left),
+      this.naming(node.right),
+    ];
+    const [compute, compare] = [arithmetic[node.operator], comparisons[node.operator]];
+    return (frame) => {
+      const a = left(frame);
+      const b = right(frame);
+      running.line = line;
+      if (compare) return compare(a, b);
+      const x = compute ? asNumber(a) : asString(a);
+      const y = compute ? asNumber(b) : asString(b);
+      if (x !== undefined && y !== undefined) return compute ? compute(x as number, y as number) : `${x}${y}`;
+      fail(`attempt to ${compute ? "perform arithmetic on" : "concatenate"} ${x === undefined ? whatLeft(a) : whatRight(b)}`);
+    };
+  }
+
   private one(node: Expression): Get {
     const line = lineOf(node);
     switch (node.type) {
@@ -330,25 +362,8 @@ class Compiler {
               : fail(`attempt to get length of ${what(value)}`);
         };
       }
-      case "BinaryExpression": {
-        const [left, right, whatLeft, whatRight] = [
-          this.one(node.left),
-          this.one(node.right),
-          this.naming(node.left),
-          this.naming(node.right),
-        ];
-        const [compute, compare] = [arithmetic[node.operator], comparisons[node.operator]];
-        return (frame) => {
-          const a = left(frame);
-          const b = right(frame);
-          running.line = line;
-          if (compare) return compare(a, b);
-          const x = compute ? asNumber(a) : asString(a);
-          const y = compute ? asNumber(b) : asString(b);
-          if (x !== undefined && y !== undefined) return compute ? compute(x as number, y as number) : `${x}${y}`;
-          fail(`attempt to ${compute ? "perform arithmetic on" : "concatenate"} ${x === undefined ? whatLeft(a) : whatRight(b)}`);
-        };
-      }
+      case "BinaryExpression":
+        return this.binary(node);
       default: {
         const values = this.many(node)!;
         return (frame) => values(frame)[0];
