@@ -95,3 +95,14 @@ export function checkFields(
     }
   }
 }
+
+/** The roles with `persistent: false`. `name`: that of the app. @throws BundleError */
+export function volatileRolesOf(name: string, roles: Readonly<Record<string, object>>): string[] {
+  return Object.entries(roles).flatMap(([role, fields]) => {
+    const { persistent = true }: { persistent?: unknown } = "options" in fields ? Object(fields.options) : fields;
+    if (typeof persistent === "boolean") return persistent ? [] : role;
+    throw new BundleError(
+      `${name}: expected true or false as \`persistent\` of the role ${role}, found ${JSON.stringify(persistent)}; write persistent: false`,
+    );
+  });
+}

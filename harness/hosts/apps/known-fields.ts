@@ -63,7 +63,7 @@ const nodeRoleFields = fieldsOf<AppRole>({
 /** By the field that shows the kind of a role. The first that it has counts. */
 const roleFields: Readonly<Record<string, readonly string[]>> = {
   service: fieldsOf<ServiceRole>({ service: 1, options: 1 }),
-  command: fieldsOf<CommandRole>({ command: 1, cwd: 1, ports: 1, env: 1, envFile: 1, nodes: 1, hosts: 1 }),
+  command: fieldsOf<CommandRole>({ command: 1, cwd: 1, ports: 1, env: 1, envFile: 1, nodes: 1, hosts: 1, persistent: 1 }),
   go: goRoleFields,
   executable: executableRoleFields,
   commands: executableRoleFields,
@@ -76,8 +76,8 @@ const roleFields: Readonly<Record<string, readonly string[]>> = {
 const serviceFields: Readonly<Record<string, readonly string[]>> = {
   postgres: fieldsOf<PostgresOptions>({ sql: 1, setup: 1, extensions: 1, settings: 1, replicas: 1, hosts: 1, persistent: 1 }),
   redis: fieldsOf<RedisOptions>({ appendfsync: 1, replicas: 1, hosts: 1, persistent: 1 }),
-  httpStub: fieldsOf<HttpStubOptions>({ responses: 1, effects: 1, idempotencyHeader: 1, hosts: 1 }),
-  smtp: ["hosts"],
+  httpStub: fieldsOf<HttpStubOptions>({ responses: 1, effects: 1, idempotencyHeader: 1, hosts: 1, persistent: 1 }),
+  smtp: ["hosts", "persistent"],
   mysql: fieldsOf<MysqlOptions>({ database: 1, sql: 1, setup: 1, settings: 1, hosts: 1, persistent: 1 }),
   mongodb: fieldsOf<MongodbOptions>({ setup: 1, hosts: 1, persistent: 1 }),
 };

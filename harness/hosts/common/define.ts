@@ -95,7 +95,7 @@ export function httpStub(options: HttpStubOptions = {}): ServiceRole {
 }
 
 /** A role that accepts all mail on the ports 25, 465, 587, 1025 and 2525, for any user and password, and lists it at `:8025/messages`. */
-export function smtp(options: Pick<AppRole, "hosts"> = {}): ServiceRole {
+export function smtp(options: Pick<AppRole, "hosts" | "persistent"> = {}): ServiceRole {
   return { service: "smtp", options };
 }
 

@@ -33,6 +33,8 @@ export interface LiveApp extends Omit<AppFiles, "kept" | "isIsolated">, AppIsola
   readonly operates: boolean;
   /** The name of the service of each role that is one. */
   readonly services: Readonly<Record<string, string>>;
+  /** The roles with `persistent: false`. */
+  readonly volatileRoles: readonly string[];
   /** The files whose values reports must not show. */
   readonly envFiles: readonly string[];
   /** The user's modules that the app's file imports, relative to the working directory. */
@@ -126,6 +128,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     policy: { ...policies.app, usesRealTime: true, describes: "replicas" },
     services: app.services,
     serviceRoles: Object.keys(app.services),
+    volatileRoles: app.volatileRoles,
     // Linux servers get as long as in the simulation.
     settleUs: Object.keys(app.nativeRoles).length > 0 ? 20_000_000 : 10_000_000,
     secrets,

@@ -7,7 +7,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, BuildOptions, Plugin } from "esbuild";
 import type { Consent } from "../../worlds/consent.ts";
-import { maintenanceOf, untoleratedOf } from "../apps/check-fields.ts";
+import { maintenanceOf, untoleratedOf, volatileRolesOf } from "../apps/check-fields.ts";
 import { defaultClientMs } from "../apps/hosted-app.ts";
 import type { PreparedApp } from "../apps/prepare.ts";
 import { checkLiveStub } from "../apps/stubs/http-stub.ts";
@@ -107,6 +107,7 @@ export async function prepareLive(
     services: Object.fromEntries(
       roles.flatMap(([role, { service }]) => (service === undefined || isStub(service) ? [] : [[role, service]])),
     ),
+    volatileRoles: volatileRolesOf(name, app.roles ?? {}),
     facts: app.facts ?? {},
     maintenance: maintenanceOf(name, app),
     doesNotTolerate: untoleratedOf(name, app),

@@ -1,7 +1,8 @@
 /** Decides whether an app has devices, and which of its roles keep their data only in memory. */
 
-import type { App, AppRole } from "../../common/define.ts";
+import type { App } from "../../common/define.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
+import { volatileRolesOf } from "../check-fields.ts";
 import type { HostedApp } from "../hosted-app.ts";
 
 /** They are called in the process of a client. */
@@ -16,12 +17,6 @@ export function devicesOf(name: string, app: App, roles: HostedApp["roles"]): Pi
     throw new BundleError(
       `${name}: \`${field}\` is for the clients of \`operate\`, but the operations of this app go to runNode in the role ${first.name}; remove it, and wait or log in inside the function that runNode gets`,
     );
-  const volatileRoles = Object.entries(app.roles).flatMap(([role, fields]) => {
-    const { persistent = true } = ("service" in fields ? fields.options : fields) as AppRole;
-    if (typeof persistent === "boolean") return persistent ? [] : role;
-    throw new BundleError(
-      `${name}: expected true or false as \`persistent\` of the role ${role}, found ${JSON.stringify(persistent)}; write persistent: false`,
-    );
-  });
+  const volatileRoles = volatileRolesOf(name, app.roles);
   return { ...(hasDevices && { hasDevices }), ...(volatileRoles.length > 0 && { volatileRoles }) };
 }

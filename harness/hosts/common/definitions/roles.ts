@@ -106,7 +106,7 @@ export interface CommandNode extends AppNode {
 }
 
 /** A real program in any language. An app with such a role always runs on real processes. */
-export interface CommandRole extends Pick<AppRole, "nodes" | "hosts" | "envFile"> {
+export interface CommandRole extends Pick<AppRole, "nodes" | "hosts" | "envFile" | "persistent"> {
   /**
    * The program and its arguments; the program must stay in the foreground. A path is relative to the file that defines the app.
    * A function is called once for each node and run, or with `old` at each start, and may write files into `node.folder`.

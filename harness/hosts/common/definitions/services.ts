@@ -46,7 +46,7 @@ export interface RedisOptions extends Pick<AppRole, "hosts" | "persistent"> {
 }
 
 /** The options of a stub for outside HTTP services. */
-export interface HttpStubOptions extends Pick<AppRole, "hosts"> {
+export interface HttpStubOptions extends Pick<AppRole, "hosts" | "persistent"> {
   /**
    * JSON bodies by method and path: `{ "POST /v1/charges": { id: "ch_1" } }`. A path also covers the paths below it. Default:
    * `{}` for every request.
