@@ -36,6 +36,13 @@ writeFiles(project, {
   "right.js": `import { connect } from "node:net"; setTimeout(() => connect(4000, "left"), 100);`,
   "peers.app.js": `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { left: { entry: "./left.js" }, right: { entry: "./right.js" } }, operate: async () => [] });`,
+  "blocking.js": `import { connect } from "node:net";
+    const wait = () => connect(6379, "cache").on("error", () => {}).on("close", () => process.env.AGAIN && setTimeout(wait, 500))
+      .resume().write("BLPOP jobs 0\\r\\n");
+    wait();`,
+  "blocking.app.js": `import { defineApp, redis } from "seedquake/app";
+    export default defineApp({ roles: { api: { entry: "./blocking-api.js" }, cache: redis() }, operate: async () => (await fetch("http://api:3000")).json() });`,
+  "blocking-api.js": 'import "./api.js"; import "./blocking.js";',
   "peers.yaml": "app: ./peers.app.js\nclients: 1\nworkload: { jobs: { operations: 8, within: 1s } }\nstrategy: random\n",
   "jobs.yaml": "app: ./own.app.js\nclients: 1\nworkload: { jobs: { operations: 8, within: 1s } }\nstrategy: random\n",
 });
@@ -67,4 +74,16 @@ it("counts a connection that the peer has opened", async () => {
     "  1 open connection to left",
     "  1 open connection to right (1 opened by right)",
   ]);
+});
+
+it.each([
+  ["", /no longer waits on cache: its last blocking command was BLPOP jobs 0.*, and that connection was \w+ by cache/],
+  ["yes", /^(?!.*no longer waits).*waiting since [\d.]+ ms on cache: BLPOP jobs 0/],
+])("says whether a worker waits for jobs again after a restart of Redis (%#)", async (again, sentence) => {
+  const faults = `faults: [{ terminate: cache, at: 500ms, for: 100ms }]\nenv: { AGAIN: "${again}" }`;
+  writeFiles(project, {
+    "blocking.yaml": `app: ./blocking.app.js\nclients: 1\nworkload: { jobs: { operations: 8, within: 1s } }\nstrategy: random\n${faults}`,
+  });
+  const prepared = await prepareFile(join(project, "blocking.yaml"));
+  expect(lastLinesOf(await inMacrotask(() => runTraced(prepared, 1))).join(" ")).toMatch(sentence);
 });

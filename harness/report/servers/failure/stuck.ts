@@ -23,6 +23,8 @@ interface Link {
   /** The BEGIN of its open transaction. */
   begin?: RecordOf<"statement"> | undefined;
   last?: RecordOf<"statement">;
+  /** The last command that has waited for data, such as BLPOP. */
+  lastWait?: RecordOf<"statement">;
 }
 
 /** Whether the violation is about something that never happened: a response, a job, a start or a promised fact. */
@@ -34,7 +36,7 @@ export function isStuck({ story, violation }: TracedRun): boolean {
 
 interface ConnectionState {
   readonly lines: readonly string[];
-  /** Whether it has no open connection to one of the peers that it has tried, or a statement that keeps failing. */
+  /** Whether it has no open connection to one of the peers that it has tried, a statement that keeps failing, or no longer waits for data. */
   readonly isSuspect: boolean;
 }
 
@@ -59,9 +61,10 @@ export function connectionStates(run: TracedRun): ReadonlyMap<string, Connection
     const accepted = [...links.values()].filter((link) => targetOf(link) === `${to} ${node}` && isOpen(link) && !link.isOrphaned);
     const incoming = to === node ? 0 : accepted.length;
     const { lines = [], isSuspect = false } = states.get(node) ?? {};
+    const endedWait = describeEndedWait(own);
     states.set(node, {
-      lines: [...lines, ...describe(own, incoming)],
-      isSuspect: isSuspect || (!own.some(isOpen) && incoming === 0),
+      lines: [...lines, ...describe(own, incoming), ...endedWait],
+      isSuspect: isSuspect || endedWait.length > 0 || (!own.some(isOpen) && incoming === 0),
     });
   }
   return states;
@@ -80,6 +83,7 @@ function follow(links: Map<number, Link>, record: TraceRecord): void {
     const link = links.get(record.connection);
     if (link === undefined) return;
     link.last = record;
+    if (record.blocked && record.language !== "sql") link.lastWait = record;
     if (record.language !== "sql") return;
     if (/^(?:BEGIN|START)$/.test(record.verb) && !/;\s*(?:commit|end|rollback)\W*$/i.test(record.text)) link.begin ??= record;
     if (/^(?:COMMIT|ROLLBACK|ABORT)$/.test(record.verb) && !/^rollback\b.*\bto\b/i.test(record.text)) link.begin = undefined;
@@ -103,6 +107,17 @@ function describeFailing({ last, sinceUs, times }: FailingStatement): string {
   const subject = `a ${last.language === "sql" ? "statement" : "command"} on ${last.node}`;
   const period = `${times} times from ${ms(sinceUs)} to ${ms(last.atUs)} ms`;
   return `${subject} keeps failing after the faults, ${period}: ${quote(last)} -> ${visible(cut(last.error!, longestError))}`;
+}
+
+/** A worker that has lost the connection on which it waits for jobs looks healthy, because its other connections are open. */
+function describeEndedWait(links: readonly Link[]): string[] {
+  const waited = links.filter(({ lastWait }) => lastWait !== undefined).sort((a, b) => a.lastWait!.atUs - b.lastWait!.atUs);
+  const { lastWait, end } = waited.at(-1) ?? {};
+  if (lastWait === undefined || end === undefined || waited.some(isOpen)) return [];
+  const how = end.how.replace(/^(?!ended)/, "was ");
+  return [
+    `no longer waits on ${lastWait.node}: its last blocking command was ${quote(lastWait)} at ${ms(lastWait.atUs)} ms, and that connection ${how} at ${ms(end.atUs)} ms`,
+  ];
 }
 
 /** `links`: from one node to one peer, oldest first. `incoming`: how many open connections the node has accepted from that peer. */
