@@ -144,8 +144,8 @@ const seedKeys = {
     "3m",
   ).optional(),
   watch: doc(
-    z.enum(["short", "long"]),
-    "Explicit scenarios of Linux servers: with long, restarted servers are watched for at least a minute at the end, and then get requests again (default: long for the seeds 1 to 3, and for one in eight). For `jobs` with `effects`: with long (the default), the run goes on for `settle` after the last job, and with short for 2 s.",
+    z.enum(["short", "long", "days"]),
+    "Explicit scenarios of Linux servers: with long, restarted servers are watched for at least a minute at the end, and then get requests again (default: long for the seeds 1 to 3, and for one in eight). For `jobs` with `effects`: with long (the default), the run goes on for `settle` after the last job, and with short for 2 s. With days, it then goes on with slowed polls.",
     "long",
   ).optional(),
   "final-round": doc(

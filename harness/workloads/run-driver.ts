@@ -64,11 +64,16 @@ export interface DriverContext {
   /** Whether this is the dry run that measures how long jobs take. */
   readonly measuresWork?: boolean;
   /** See `RunChoices`. */
-  choices(): { readonly ending: "quiet-first" | "requests-first"; readonly watch?: "short" | "long" | undefined };
+  choices(): { readonly ending: "quiet-first" | "requests-first"; readonly watch?: "short" | "long" | "days" | undefined };
   /** The timers that keep the Node.js programs of the servers alive. */
   pendingTimers(): readonly PendingTimer[];
-  /** Whether the Node.js programs that now run on the servers poll at most once a second. See hosts/nodejs/polls.ts. */
-  slowPolls(isOn: boolean): void;
+  /**
+   * Holds back the polls of the servers' Node.js programs and simulated Redis for so many µs from now, or with undefined no longer.
+   * Returns whether they have any. See hosts/nodejs/polls.ts.
+   */
+  holdPolls(forUs: number | undefined): boolean;
+  /** What the wall clock of a server shows at the start of the run, in µs since 1970. */
+  readonly wallClockAtStartUs: number;
   /** The current members of the role that takes the requests. */
   servers(): readonly NodeId[];
   history(): readonly RecordedOperation[];

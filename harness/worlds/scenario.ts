@@ -351,9 +351,9 @@ export interface RunChoices {
   readonly healthChecks?: "at-start" | "throughout";
   /**
    * For Linux servers: how long the servers that were restarted are watched at the end (servers/long-watch.ts). For jobs with
-   * `effects`: whether late repeats are waited for.
+   * `effects`: whether late repeats are waited for. "days" is a long watch that may also hold back the polls of the servers for hours.
    */
-  readonly watch?: "short" | "long";
+  readonly watch?: "short" | "long" | "days";
 }
 
 /**

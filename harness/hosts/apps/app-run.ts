@@ -54,6 +54,8 @@ export interface AppRunOptions {
 export class AppRun {
   readonly ends: ProgramEnds;
   readonly readiness: Readiness;
+  /** The machines of the simulated databases and stubs. `readiness` has the others. */
+  readonly services = new Map<NodeId, Machine>();
   /** Whether operations and faults wait until the clients are ready. */
   readonly waits: boolean;
   /** In a run with two versions. */
@@ -114,7 +116,11 @@ export class AppRun {
   createServer(ctx: Context, env: Options): Machine {
     const { readiness } = this;
     const server = this.deployment?.serverOf(ctx.role) ?? this.roles.serverOf(ctx.role);
-    if (server !== undefined) return this.createService(ctx, server);
+    if (server !== undefined) {
+      const service = this.createService(ctx, server);
+      this.services.set(ctx.id, service);
+      return service;
+    }
     const machine = this.createProgram(ctx, env);
     const isAsked = ctx.role === this.app.firstRole;
     readiness.restarts.servers.set(ctx.id, { isAsked, isFinished: () => machine.isFinished, isUp: () => machine.isUp });

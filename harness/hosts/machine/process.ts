@@ -37,8 +37,8 @@ export interface Process {
   readonly nextMs: number | undefined;
   /** The timers that keep it alive, in ms of the host's `elapsed`. Absent if they are not known. */
   readonly timers?: readonly { readonly scheduledAtMs: number; readonly dueMs: number }[] | undefined;
-  /** Makes its fast polls wait for longer, or ends that. Absent if it cannot. */
-  slowPolls?(isOn: boolean): void;
+  /** Absent if its polls cannot be held back. See nodejs/polls.ts. */
+  readonly polls?: { heldUntilMs: number | undefined; readonly hasAny: boolean } | undefined;
   /** Set if it stands for several containers. */
   readonly containers?: ContainerGroup;
   /** Set once its program has called `runNode`. */

@@ -117,7 +117,7 @@ export const exit = Symbol("process.exit");
 export class AppProcess {
   readonly host: Host;
   readonly loop: EventLoop;
-  readonly polls = new Polls();
+  readonly polls = new Polls(() => this.host.elapsed());
   readonly env: Readonly<Record<string, string>>;
   readonly startedMs: number;
   /** Process id. */

@@ -133,8 +133,8 @@ export class NodeProcess implements Process, Host {
   get timers(): Process["timers"] {
     return this.app.loop.referencedTasks;
   }
-  slowPolls(isOn: boolean): void {
-    this.app.polls.isSlowed = isOn && !this.isClient;
+  get polls(): Process["polls"] {
+    return this.isClient ? undefined : this.app.polls;
   }
 
   start(): void {

@@ -1,26 +1,47 @@
 /**
- * Slows the fast polls of a process, as a browser does in a hidden tab, so that hours of an idle system take few events.
+ * Holds back the polls of a process, as a browser does in a hidden tab, so that days of an idle system take few events.
  *
- * A *poll* is a delay below a second that has expired often. A timeout is usually cancelled and a sleep is rare, so both keep their length.
- * Node.js promises only that a timer does not fire early.
+ * A *poll* is a delay that the process has set often since polls were first held. A poll with jitter shows as many different delays of
+ * the same size. The sleeps and timeouts of a job that now runs are rare, so they keep their length. Node.js promises only that a timer
+ * does not fire early.
  *
- * Example: a worker looks for jobs every 20 ms, with a timeout of 500 ms. While it is slowed, it looks once a second, with the same timeout.
+ * A poll that is set during a hold fires when the hold has ended and half of its delay has passed. So polls keep their order, and a tick
+ * that looks at the clock once a minute sees the minute in which the hold has ended.
+ *
+ * Example: a worker blocks on Redis for 5 s, with a timeout of 6 s. In a hold until 03:00:00, Redis responds at 03:00:02.5, and the timeout
+ * would fire at 03:00:03.
  */
 
-const slowMs = 1_000;
-const expiriesOfPoll = 100;
+const timesOfPoll = 20;
 
 export class Polls {
-  isSlowed = false;
-  /** By delay in ms. */
-  private readonly expiries = new Map<number, number>();
+  /** When the current hold ends, in ms of the process's stopwatch. Undefined while there is none. */
+  heldUntilMs: number | undefined;
+  /** Whether any delay counts as a poll. */
+  hasAny = false;
+  /** How often each delay was set. */
+  private readonly times = new Map<number, number>();
+  /** How many different delays were set, by their power of two. */
+  private readonly variants = new Map<number, number>();
+  private readonly elapsedMs: () => number;
 
-  countExpiry(ms: number): void {
-    if (ms > 0 && ms < slowMs) this.expiries.set(ms, (this.expiries.get(ms) ?? 0) + 1);
+  constructor(elapsedMs: () => number) {
+    this.elapsedMs = elapsedMs;
   }
 
   /** How long a timer waits that is now set for `ms`. */
   delayFor(ms: number): number {
-    return this.isSlowed && (this.expiries.get(ms) ?? 0) >= expiriesOfPoll ? slowMs : ms;
+    if (this.heldUntilMs === undefined || ms === 0 || !this.countAsPoll(ms)) return ms;
+    this.hasAny = true;
+    return Math.max(ms, Math.ceil(this.heldUntilMs - this.elapsedMs() + ms / 2));
+  }
+
+  private countAsPoll(ms: number): boolean {
+    const size = Math.floor(Math.log2(ms));
+    const times = (this.times.get(ms) ?? 0) + 1;
+    const variants = (this.variants.get(size) ?? 0) + Number(times === 1);
+    this.times.set(ms, times);
+    this.variants.set(size, variants);
+    return Math.max(times, variants) > timesOfPoll;
   }
 }

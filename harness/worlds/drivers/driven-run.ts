@@ -15,7 +15,7 @@ import type { Rollouts } from "../upgrades/rollouts.ts";
 export interface ServerView extends StageView {
   readonly instruments?: (Instruments & Interleaver) | undefined;
   readonly pendingTimers?: () => readonly PendingTimer[];
-  readonly slowPolls?: (isOn: boolean) => void;
+  readonly holdPolls?: (forUs: number | undefined) => boolean;
 }
 
 export interface DrivenRun {

@@ -1,5 +1,6 @@
 /** The hooks with which a workload drives its own runs. */
 
+import { defaultEpochMs, wallClockAtStartUs } from "../../sim/index.ts";
 import type { DriverContext, RunDriver } from "../../workloads/run-driver.ts";
 import { withSettleOf } from "../outages.ts";
 import { recordedOperation } from "../recording.ts";
@@ -37,7 +38,8 @@ function contextOf({ workload, scenario, protocol }: Setup, run: DrivenRun, opti
     measuresWork: options.measuresWork === true,
     choices: () => ({ ending: run.choices.ending, watch: plan.watch }),
     pendingTimers: () => run.view().pendingTimers?.() ?? [],
-    slowPolls: (isOn) => run.view().slowPolls?.(isOn),
+    holdPolls: (forUs) => run.view().holdPolls?.(forUs) ?? false,
+    wallClockAtStartUs: (scenario.date?.epochMs ?? defaultEpochMs) * 1_000 + wallClockAtStartUs,
     servers() {
       const initial = askedServers(scenario);
       return (cluster.role(initial[0]!) === membership ? cluster.operator?.members : undefined) ?? initial;

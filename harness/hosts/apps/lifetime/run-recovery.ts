@@ -247,7 +247,7 @@ export class RunRecovery {
     );
     if (restarted.length === 0) return void recovery.awaitServers(undefined);
     const { choices } = this.run;
-    const isLong = choices.watch === "long" && !this.run.hasViolation();
+    const isLong = (choices.watch ?? "short") !== "short" && !this.run.hasViolation();
     this.undisturbedUs = this.measureUndisturbedUs();
     const usualEvents = Math.max(lastEvents.min, cluster.events * lastEvents.share);
     const leftUs = longWatchUs - this.undisturbedUs;

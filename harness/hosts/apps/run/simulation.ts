@@ -45,10 +45,23 @@ function viewOf(parts: RunParts): ServerView {
     timeoutsEndUs: () => recovery.timeoutsEndUs(),
     roles: status?.roles,
     pendingTimers: () => pendingTimersOf(parts),
-    slowPolls(isOn) {
-      for (const { process } of parts.app?.readiness.machines.values() ?? []) process?.slowPolls?.(isOn);
-    },
+    holdPolls: (forUs) => holdPolls(parts, forUs),
   };
+}
+
+/** Keep-alive is held for this much longer than polls. After the faults, it has nothing to find but what its next probe does. */
+const quietMs = 60_000;
+
+function holdPolls({ app, cluster }: RunParts, forUs: number | undefined): boolean {
+  let hasPolls = false;
+  for (const [node, { process, tcp }] of app === undefined ? [] : [...app.readiness.machines, ...app.services]) {
+    const polls = process?.polls;
+    if (polls === undefined) continue;
+    polls.heldUntilMs = forUs === undefined ? undefined : (cluster.elapsedUsOf(node) + forUs) / 1_000;
+    tcp.quietUntilMs = polls.heldUntilMs === undefined ? 0 : polls.heldUntilMs + quietMs;
+    hasPolls ||= polls.hasAny;
+  }
+  return hasPolls;
 }
 
 function pendingTimersOf({ app, cluster }: RunParts): PendingTimer[] {

@@ -36,6 +36,8 @@ export interface TrafficWatcher {
 
 /** What a connection needs of its machine's TCP stack. */
 export interface Stack {
+  /** No further keep-alive probe is planned before this time, in ms. A long wait without faults sets it, to save events. */
+  readonly quietUntilMs: number;
   readonly loop: EventLoop;
   readonly now: () => number;
   readonly timeoutMs: number;
@@ -235,7 +237,7 @@ export class Connection {
       const left = this.heardMs + afterMs - this.stack.now();
       const isDue = left < 1;
       if (isDue) this.sendProbe(keepAliveType);
-      this.probe = this.stack.loop.after(isDue ? afterMs : left, check);
+      this.probe = this.stack.loop.after(Math.max(isDue ? afterMs : left, this.stack.quietUntilMs - this.stack.now()), check);
     };
     this.probe = this.stack.loop.after(afterMs, check);
   }

@@ -42,6 +42,7 @@ export class TcpStack implements Stack {
   readonly now: () => number;
   readonly timeoutMs: number;
   readonly progress: Progress;
+  quietUntilMs = 0;
   /** How often programs have written to a connection. */
   writes = 0;
   /** How many of those writes went to a connection that they had accepted. */

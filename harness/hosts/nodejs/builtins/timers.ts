@@ -62,7 +62,6 @@ class Timeout {
       ms - earlyByMs(this.proc, ms),
       () => {
         this.task = undefined;
-        this.proc.polls.countExpiry(this.ms);
         if (this.repeats) this.set();
         else this.forget();
         this.run();

@@ -69,7 +69,7 @@ export function startRedis(
     now: () => Math.floor(host.now()),
     draw: (limit) => host.draw() % limit,
     after(ms, run) {
-      const task = proc.after(ms, () => act(run));
+      const task = proc.after(proc.polls.delayFor(ms), () => act(run));
       return () => task.cancel();
     },
     logged(entry) {
@@ -94,8 +94,8 @@ export function startRedis(
       step();
       sweep?.cancel();
       const nextMs = Math.min(...server.databases.map((db) => Number(db.nextExpiry?.[0] ?? Number.POSITIVE_INFINITY)));
-      if (Number.isFinite(nextMs))
-        sweep = proc.after(Math.min(sweepMs.max, Math.max(0, nextMs - around.now()) + sweepMs.min), work);
+      if (!Number.isFinite(nextMs)) return;
+      sweep = proc.after(proc.polls.delayFor(Math.min(sweepMs.max, Math.max(0, nextMs - around.now()) + sweepMs.min)), work);
     });
 
   const accept = (connection: Connection): void => {

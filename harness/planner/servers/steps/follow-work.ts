@@ -92,7 +92,9 @@ export class WorkFollower {
     const plan = this.withAims(hasOneJob ? withFirstJob(moved) : moved, aims, chance);
     const hasLateRepeats = aims.some(({ repeatsLate }) => repeatsLate) || seed % oneLongWatchIn === 3;
     const healAtUs = Math.max(plan.healAtUs, work.endUs > withinUs ? work.endUs + marginUs : 0);
-    return { ...plan, healAtUs, watch: hasLateRepeats ? "long" : "short" };
+    // To a server, polls that are held back for hours are like a pause.
+    const longWatch = this.context.scenario.faults.some(({ fault }) => fault === "pause") ? "days" : "long";
+    return { ...plan, healAtUs, watch: hasLateRepeats ? longWatch : "short" };
   }
 
   private aimsOfSeed(seed: number, chance: Chance): Aim[] {

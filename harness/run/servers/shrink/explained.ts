@@ -34,7 +34,7 @@ interface Outage {
 /** The candidates to try, the smallest first. Empty unless the violation names operations. `whole`: the candidate that repeats `run`. */
 export function explainedCuts(prepared: Pick<Prepared, "workload">, whole: Candidate, run: Explained): Candidate[] {
   // Every later run would pay for a long watch of the servers.
-  const shortWatch = whole.plan.watch === "long" && ({ watch: "short" } as const);
+  const shortWatch = (whole.plan.watch ?? "short") !== "short" && ({ watch: "short" } as const);
   const cuts = smallPlans(whole.plan, run, prepared.workload.findLostWrites).flatMap((choices) =>
     // What a crash loses is random, by its millisecond. So each moved plan has another, and one that stays in place has the original.
     choices.flatMap((plan, i) => [

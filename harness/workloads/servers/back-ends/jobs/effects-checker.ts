@@ -45,7 +45,7 @@ function findLost(jobs: readonly Job[], names: readonly string[], { jobWork, end
   const effect = missingEffectOf(job, names)!;
   const done = ["accepted", ...job.effects.map(({ name }) => name)];
   const text = `${done.join(" and ")}, but ${jobWork.givenUp.reason === "budget" ? "not yet" : "never"} ${effect}. ${describeWait(jobWork.givenUp)}`;
-  return { code: "lost", job, effect, text, atUs: endUs };
+  return { code: "lost", job, effect, text, atUs: jobWork.givenUp.release?.atUs ?? endUs };
 }
 
 /** Says why the effects cannot be assigned to jobs, which is an error of the set-up. */

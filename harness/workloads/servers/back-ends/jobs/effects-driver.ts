@@ -4,7 +4,8 @@
  *     wait for the jobs of the plan, final submits, wait for all jobs, watch for late repeats
  *
  * With the ending `requests-first`, the first wait is left out. The watch lasts for `settle`, or only briefly if the plan says so.
- * While that takes few events, it then goes on until a common lease would have expired, and for a day if it takes almost none.
+ * While that takes few events, it then goes on until a common lease would have expired, and for a day if it takes almost none. If the plan
+ * allows it, it goes on for days instead, in rounds that grow.
  */
 
 import type { Settled } from "../../../../check/checkers/recording.ts";
@@ -16,6 +17,7 @@ import type { DriverContext, RunDriver, SettlePhase } from "../../../run-driver.
 import { describeUnnamed, type EffectSettings, nounOf, wrongEffectsOf } from "./effects-checker.ts";
 import { LateJobs, lateJob, roughly } from "./late-jobs.ts";
 import { isAccepted, type Job, jobIn, jobsOf, missingEffectOf } from "./ledger.ts";
+import { dayUs, lingerInRounds, minuteUs, secondUs } from "./rounds.ts";
 
 const shortWatchUs = 2_000_000;
 const watchStepUs = 1_000_000;
@@ -24,9 +26,11 @@ const freeEvents = 50;
 /** A long watch goes on if it will reach its end within so many events. */
 const longWatchEvents = 3_000;
 /** Many queues take a job back after this time, such as pg-boss by default. */
-const commonLeaseUs = 15 * 60_000_000;
+const commonLeaseUs = 15 * minuteUs;
 /** How much longer than `settle` a watch lasts within its free events. */
-const freeWatchUs = 86_400_000_000;
+const freeWatchUs = dayUs;
+/** It covers a retry on the next day. */
+const daysOfWatchUs = 2 * dayUs;
 
 const doneAtUsOf = ({ effects }: Job): number => effects.at(-1)!.atUs;
 const tookUsOf = (job: Job): number => doneAtUsOf(job) - job.submit!.invokedAtUs;
@@ -72,7 +76,9 @@ export class EffectsDriver implements Partial<RunDriver> {
 
   record(): ReturnType<RunDriver["record"]> {
     const doneAtUs = largest(this.plannedJobs().map(doneAtUsOf));
-    return { jobWork: { effects: [...this.effects], doneAtUs, settledAtUs: this.settledAtUs, givenUp: this.late?.givenUp } };
+    const givenUp = this.late?.givenUp;
+    const effects = this.effects.filter(({ atUs }) => atUs <= (givenUp?.release?.atUs ?? atUs));
+    return { jobWork: { effects, doneAtUs, settledAtUs: this.settledAtUs, givenUp } };
   }
 
   private watch(): void {
@@ -86,10 +92,20 @@ export class EffectsDriver implements Partial<RunDriver> {
     // In the dry run, a rare chore of the app would become a step.
     if (context.isRealTime === true || context.measuresWork === true) return;
     if (isShort) this.watchWhileCheap(fromUs, fromEvents, 0);
-    else {
-      context.slowPolls(true);
-      this.watchWhileCheap(cluster.nowUs, cluster.events, longWatchEvents);
-      context.slowPolls(false);
+    else if (context.choices().watch === "days") this.watchForDays();
+    else this.watchWhileCheap(cluster.nowUs, cluster.events, longWatchEvents);
+  }
+
+  /** A round is short beside the time so far, so that stored deadlines keep their order unless they are close. */
+  private watchForDays(): void {
+    const { cluster, context } = this;
+    const [fromUs, fromEvents] = [cluster.nowUs, cluster.events];
+    while (cluster.nowUs - fromUs < daysOfWatchUs && cluster.events - fromEvents < longWatchEvents && !this.isOver()) {
+      if (cluster.nextEventUs > fromUs + daysOfWatchUs) return;
+      const roundUs = Math.max(watchStepUs, Math.floor((cluster.nowUs - fromUs + context.settleUs) / 4));
+      context.holdPolls(roundUs);
+      cluster.linger(roundUs);
+      context.holdPolls(undefined);
     }
   }
 
@@ -100,7 +116,9 @@ export class EffectsDriver implements Partial<RunDriver> {
     while (cluster.nextEventUs <= endUs && cluster.nowUs < endUs && !this.isOver()) {
       const [watchedUs, events] = [cluster.nowUs - fromUs, cluster.events - fromEvents];
       if (events > freeEvents && (watchedUs >= commonLeaseUs || events * commonLeaseUs > allowedEvents * watchedUs)) return;
-      cluster.linger(Math.max(watchStepUs, Math.floor(watchedUs / 16)));
+      const stepUs = Math.max(watchStepUs, Math.floor(watchedUs / 16));
+      if (allowedEvents === 0) cluster.linger(stepUs);
+      else lingerInRounds(cluster, this.context, stepUs, secondUs);
     }
   }
 

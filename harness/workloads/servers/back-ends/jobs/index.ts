@@ -58,7 +58,8 @@ function findWrongEntries(history: History, allowsRepeats: boolean, found: Anoma
 /** Only a last read is made after the time to settle. A server that lacks a job is read again, and its latest list counts. */
 const findLostAfterSettling: FindLosses = ({ history, jobWork }, found) => {
   const submits = submitsIn(history);
-  const lastReads = latestReadsIn(history);
+  const untilUs = jobWork?.givenUp?.release?.atUs ?? Number.POSITIVE_INFINITY;
+  const lastReads = latestReadsIn(history.slice(0, history.findLastIndex(({ invokedAtUs }) => invokedAtUs < untilUs) + 1));
   const wait = jobWork?.givenUp === undefined ? "If it may come later, raise `settle`." : describeWait(jobWork.givenUp);
   for (const place of lastReads) {
     const done = new Set(history[place]!.output as unknown[]);

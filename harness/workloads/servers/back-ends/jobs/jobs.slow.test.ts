@@ -25,7 +25,7 @@ writeFiles(folder, {
     });`,
   "server.js": `import fs from "node:fs";
     import http from "node:http";
-    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP, POLLERS = 1, LAZY } = process.env;
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP, POLLERS = 1, LAZY, JITTER = 0, CHORE, RENEWS } = process.env;
     const wait = (ms) => new Promise((done) => setTimeout(done, ms));
     const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
     const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
@@ -61,8 +61,23 @@ writeFiles(folder, {
     const leaseEnd = Date.now() + Number(LEASE);
     if (!POLL) wait(Number(LEASE)).then(resume);
     if (SWEEP) setInterval(() => marks("order").forEach(([, order]) => step("shipments", Number(order))), Number(SWEEP));
-    for (let i = 0; POLL && i < POLLERS; i++)
-      wait(i * 7).then(() => setInterval(() => !LAZY && Date.now() >= leaseEnd && resume(), Number(POLL)));
+    // What a sweep would do, at a poll that meets a condition. The dropped order can stand for one whose stuck worker renews a lease.
+    let [polls, renewedAt] = [0, Date.now()];
+    const chores = {
+      nightly: () => new Date().toISOString().includes("T03:00"),
+      counted: () => polls % 18000 === 0,
+      expired: () => Date.now() - renewedAt > 30000,
+    };
+    if (RENEWS) setInterval(() => (renewedAt = Date.now()), 10000);
+    function poll(i) {
+      polls++;
+      if (!LAZY && Date.now() >= leaseEnd) resume();
+      if (chores[CHORE]?.()) marks("order").forEach(([, order]) => step("shipments", Number(order)));
+      // Timers of the same delay would fire in one event while they are held.
+      setTimeout(poll, Number(POLL) + 2 * i + Math.random() * JITTER, i);
+    }
+    for (let i = 0; POLL && i < POLLERS; i++) wait(i * 7).then(() => poll(i));
+    if (CHORE === "nightly") setInterval(() => {}, 500);
     http.createServer((request, response) => {
       if (request.method === "GET") return response.end(JSON.stringify(marks("shipments").map(([, order]) => Number(order))));
       const [order, dueAt] = [Number(request.url.slice(1)), Date.now() + Number(SLEEP)];
@@ -147,6 +162,7 @@ it.each([
   ["24h", 86_400_000, 5_000],
   ["15m", 900_000, 2],
   ["2h", 7_200_000, 20],
+  ["7 days", 604_800_000, 100],
 ])("waits for a job behind a lease of %s (%i ms) with a poll of %i ms, and says how long it took", async (took, lease, poll) => {
   const { status, text } = await run(
     effects,
@@ -157,11 +173,36 @@ it.each([
   expect([status, text]).toEqual([0, expect.stringMatching(new RegExp(`order \\d+ took ${took}`))]);
 });
 
+it("reaches a lease of days if the poll has jitter", async () => {
+  const env = 'env: { SLEEP: "10", LEASE: "432000000", POLL: "500", JITTER: "1000" }';
+  const { status, text } = await run(effects, killAfterCharge, "runs: 1", env);
+  expect([status, text]).toEqual([0, expect.stringMatching(/order \d+ took 5 days/)]);
+});
+
+it.each([
+  ["in the minute of 03:00", "nightly", 60_000],
+  ["at every 18,000th poll", "counted", 100],
+])("waits for a sweep that runs %s", async (_name, chore, poll) => {
+  const { status, text } = await run(effects, "runs: 1", `env: { SLEEP: "10", DROP: "1002", POLL: "${poll}", CHORE: ${chore} }`);
+  expect(status, text).toBe(0);
+});
+
+it.each([
+  [`${effects}\nruns: 1`, "1002", "order 1002 was accepted and charged, but never shipped"],
+  ["workload: { jobs: { operations: 6, within: 1s } }\nruns: 2", "2", "Job 2 was accepted, but never done"],
+])("does not let slowed polls end the lease of a stuck worker (%#)", async (workload, drop, sentence) => {
+  const { status, text } = await run(
+    workload,
+    `env: { SLEEP: "10", DROP: "${drop}", POLL: "1000", CHORE: expired, RENEWS: "yes" }`,
+  );
+  expect([status, text]).toEqual([1, expect.stringMatching(`${sentence}.* went on for \\d+m .* keeps renewing its lease`)]);
+});
+
 it.each([
   [`${effects}\nruns: 1`, "1002", "order 1002 was accepted and charged, but not yet shipped"],
   ["workload: { jobs: { operations: 6, within: 1s } }\nruns: 2", "2", "Job 2 was accepted, but not yet done"],
 ])("has no verdict if the events are used up after a short wait (%#)", async (workload, drop, sentence) => {
-  const { status, text } = await run(workload, `env: { SLEEP: "10", DROP: "${drop}", POLL: "1000", POLLERS: "140" }`);
+  const { status, text } = await run(workload, `env: { SLEEP: "10", DROP: "${drop}", POLL: "1000", POLLERS: "200" }`);
   expect([status, text]).toEqual([3, expect.stringMatching(`${sentence}.* too short to tell a lost job from a late one`)]);
 });
 
@@ -179,6 +220,7 @@ it("waits for the timer of a sweep that comes later than any lease", async () =>
 it.each([
   ["nothing polls", "faults: [{ bad-response: provider, effect: noted, with: 500, at: 0s, for: 2s }]\nruns: 1", "", 7_200_000],
   ["a later step does not wait for it", "faults: [tolerated]\nruns: 8", "100", 600_000],
+  ["it comes on the next day", "faults: [tolerated]\nruns: 8", "100", 86_400_000],
 ])("finds a late repeat, of an effect with its job in the path, if %s", async (_name, faults, poll, afterMs) => {
   const { text } = await run(
     effects.replace("charged, shipped", "noted"),
@@ -190,8 +232,8 @@ it.each([
 
 it.each([
   ["", "Nothing was left to happen"],
-  ["1000", "The run went on for 13h after the faults had ended. done-once"],
-  ["4", "The run went on for 12h after the faults had ended. done-once"],
+  ["1000", "The run went on for 32 days after the faults had ended. done-once"],
+  ["4", "The run went on for 32 days after the faults had ended. done-once"],
 ])("calls a dropped job lost, with a poll of '%s' ms", async (poll, reason) => {
   const { status, text } = await run(effects, "runs: 1", `env: { SLEEP: "10", DROP: "1002", POLL: "${poll}" }`);
   expect([status, text]).toEqual([
