@@ -107,6 +107,10 @@ function needsGuard({ services, shapes }: LiveApp): boolean {
   );
 }
 
+function kindsOfRoles({ services, volatileRoles }: LiveApp): Pick<LiveWorld, "services" | "serviceRoles" | "volatileRoles"> {
+  return { services, serviceRoles: Object.keys(services), volatileRoles };
+}
+
 /** `folder`: the URL of the folder that contains the app's bundles. */
 export function hostLive(app: LiveApp, folder: string): System {
   const { name, description, timeoutMs, roles, from, root, nativeClient } = app;
@@ -126,9 +130,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     repeats: false,
     isLive: true,
     policy: { ...policies.app, usesRealTime: true, describes: "replicas" },
-    services: app.services,
-    serviceRoles: Object.keys(app.services),
-    volatileRoles: app.volatileRoles,
+    ...kindsOfRoles(app),
     // Linux servers get as long as in the simulation.
     settleUs: Object.keys(app.nativeRoles).length > 0 ? 20_000_000 : 10_000_000,
     secrets,

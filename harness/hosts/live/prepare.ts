@@ -104,9 +104,7 @@ export async function prepareLive(
     roles: roles.map(([role, { nodes = 1, service }]) => ({ name: role, min: 1, default: nodes, ...(service && { max: 1 }) })),
     shapes: Object.fromEntries(roles.map(([role, fields]) => [role, shapeOf(fields)])),
     operates: app.operate === true || app.client !== undefined,
-    services: Object.fromEntries(
-      roles.flatMap(([role, { service }]) => (service === undefined || isStub(service) ? [] : [[role, service]])),
-    ),
+    services: databasesOf(roles),
     volatileRoles: volatileRolesOf(name, app.roles ?? {}),
     facts: app.facts ?? {},
     maintenance: maintenanceOf(name, app),
@@ -278,4 +276,11 @@ function leavePackages(swapped: Readonly<Record<string, string>>, isModule: bool
 function placesOf(path: string): Record<string, string> {
   const places = { "import.meta.url": pathToFileURL(path).href, "import.meta.dirname": dirname(path), __dirname: dirname(path) };
   return Object.fromEntries(Object.entries(places).map(([key, value]) => [key, JSON.stringify(value)]));
+}
+
+/** The name of the service of each role that is one, without stubs. */
+function databasesOf(roles: readonly (readonly [string, RoleOutline])[]): LiveApp["services"] {
+  return Object.fromEntries(
+    roles.flatMap(([role, { service }]) => (service === undefined || isStub(service) ? [] : [[role, service]])),
+  );
 }
