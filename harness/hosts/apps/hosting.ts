@@ -7,6 +7,7 @@ import type { RunChoices } from "../../worlds/scenario.ts";
 import type { Setup } from "../../worlds/world.ts";
 import type { RunMask } from "../common/run-secrets.ts";
 import type { ContainerRun } from "../containers/common/platform.ts";
+import type { Machine } from "../machine/machine.ts";
 import type { CommandRun } from "./commands/command-run.ts";
 import type { Devices } from "./devices/devices.ts";
 import type { AppInstruments } from "./instruments/instruments.ts";
@@ -18,6 +19,8 @@ import type { AppDeployment } from "./upgrades/app-deployment.ts";
 /** What the machines of a run report to. */
 export interface StartedApp {
   readonly readiness: Readiness;
+  /** The machines of the simulated databases and stubs. */
+  readonly services?: ReadonlyMap<NodeId, Machine>;
   /** Whether operations and faults wait until the clients are ready. */
   readonly waits: boolean;
   readonly deployment?: AppDeployment | undefined;

@@ -54,7 +54,7 @@ const quietMs = 60_000;
 
 function holdPolls({ app, cluster }: RunParts, forUs: number | undefined): boolean {
   let hasPolls = false;
-  for (const [node, { process, tcp }] of app === undefined ? [] : [...app.readiness.machines, ...app.services]) {
+  for (const [node, { process, tcp }] of [...(app?.readiness.machines ?? []), ...(app?.services ?? [])]) {
     const polls = process?.polls;
     if (polls === undefined) continue;
     polls.heldUntilMs = forUs === undefined ? undefined : (cluster.elapsedUsOf(node) + forUs) / 1_000;
