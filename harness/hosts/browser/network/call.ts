@@ -72,3 +72,19 @@ export function readCall(input: URL | Request, given: RequestInit | null | undef
   const call = { ...options, url: new URL(request.url), headers: allowed(request.headers), body: undefined };
   return request.body === null ? [call] : [call, request];
 }
+
+/**
+ * Gives a form the boundary that Chromium would. Node.js draws its own from real randomness, so two runs with one seed would differ.
+ * `random` returns a number in 0..1.
+ */
+export function withSeededBoundary(call: Call, random: () => number): Call {
+  const { headers, body } = call;
+  const [drawn] = /----formdata-undici-\d+/.exec(headers["content-type"] ?? "") ?? [];
+  if (drawn === undefined || body === undefined) return call;
+  const own = `----WebKitFormBoundary${Array.from({ length: 16 }, () => Math.floor(random() * 36).toString(36)).join("")}`;
+  return {
+    ...call,
+    headers: { ...headers, "content-type": headers["content-type"]!.replace(drawn, own) },
+    body: Buffer.from(body.toString("latin1").replaceAll(drawn, own), "latin1"),
+  };
+}

@@ -16,6 +16,7 @@ export type NetworkScope = Pick<
   | "post"
   | "afterTask"
   | "hopMs"
+  | "random"
   | "now"
   | "state"
 >;

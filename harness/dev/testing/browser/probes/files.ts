@@ -60,6 +60,12 @@ const requestProbes: readonly Probe[] = [
      await wait(200); return [seen[0], my.x.responseText];`,
   ),
   alone(
+    "the boundary of a form",
+    `const form = new FormData(); form.append("a", "b");
+     const [, body, , type] = await (await fetch("/echo", { method: "POST", body: form })).json(), boundary = type.split("=")[1];
+     return [boundary.slice(0, -16), body.replaceAll(boundary, "B")];`,
+  ),
+  alone(
     "text in windows-1252",
     `${reader} const bytes = new Uint8Array([0x80, 0x9f, 0xe9]);
      return [(await read("readAsText", new Blob([bytes]), "windows-1252"))[1], new TextDecoder("latin1").decode(bytes)];`,
