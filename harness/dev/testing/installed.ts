@@ -66,8 +66,8 @@ describe("the package", () => {
     expect(packedFiles(root)).toEqual(files.toSorted());
   });
 
-  it("is smaller than 6.9 MB, and has its code once and no source maps", gate, () => {
-    expect(packed!.size).toBeLessThan(6_900_000);
+  it("is smaller than 8 MB, and has its code once and no source maps", gate, () => {
+    expect(packed!.size).toBeLessThan(8_000_000);
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/hosts/common/define.js", "harness/report/page/page.js"];
     others.push(

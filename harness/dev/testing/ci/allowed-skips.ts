@@ -12,7 +12,10 @@ const reasons = new Map([
   ["a newer Node.js", "the newest release has the major version that runs all other tests"],
   ...["stub", "stand-in library", "program that stops faults"].map(
     (file) =>
-      [`the ${file} in the repository is what its source compiles to`, "only the gcc of Debian 12 gives the same bytes"] as const,
+      [
+        `the ${file} in the repository is what its source compiles to`,
+        "only conda-forge's GCC 16.2 gives the same bytes",
+      ] as const,
   ),
   ["agrees with the kernel's counter for a server whose children do most of the work", "the kernel may not permit that counter"],
   ["pinned digests of executables", "they hold for the C library, the compiler and the Redis of Debian 12, and Node.js 26"],

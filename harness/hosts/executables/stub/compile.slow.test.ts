@@ -15,7 +15,7 @@ it.for([
   ["program that stops faults", stopFaultsFile, compileProgram],
 ] as const)("the %s in the repository is what its source compiles to", ([, file, compile], { skip }) => {
   if (!stubCompiler.test(execFileSync("gcc", ["--version"], { encoding: "utf8" })))
-    skip("the stub is built with the gcc of Debian 12");
+    skip("the stub is built with conda-forge's GCC 16.2");
   const folder = mkdtempSync(join(tmpdir(), "seedquake-stub-"));
   try {
     const built = join(folder, "stub");

@@ -3,11 +3,11 @@
 import { execFileSync } from "node:child_process";
 import { stubAddress } from "./protocol.ts";
 
-/** Other compilers make other bytes. This is the one of Debian 12. */
-export const stubCompiler = /\(Debian 12\.2\.0-/;
+/** Other compilers make other bytes. This is conda-forge's GCC 16.2. */
+export const stubCompiler = /\(conda-forge gcc 16\.2\.0-/;
 
 const flags = [
-  ...["-O2", "-Wall", "-Werror", "-static", "-nostdlib", "-ffreestanding", "-fpie", "-no-pie", "-s", "-fno-ident"],
+  ...["-std=gnu23", "-O2", "-Wall", "-Werror", "-static", "-nostdlib", "-ffreestanding", "-fpie", "-no-pie", "-s", "-fno-ident"],
   ...[
     "-fno-stack-protector",
     "-fcf-protection=none",
@@ -24,7 +24,7 @@ export function compileStub(source: string, executable: string): void {
 }
 
 const libraryFlags = [
-  ...["-O2", "-Wall", "-Werror", "-shared", "-fPIC", "-nostdlib", "-s", "-fno-ident", "-fno-stack-protector"],
+  ...["-std=gnu23", "-O2", "-Wall", "-Werror", "-shared", "-fPIC", "-nostdlib", "-s", "-fno-ident", "-fno-stack-protector"],
   "-Wl,-soname,libvoidstar.so,--build-id=none,-z,noseparate-code,-z,noexecstack",
 ];
 

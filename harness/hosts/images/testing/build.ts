@@ -56,10 +56,13 @@ export function installedFiles(wanted: readonly string[]): TarEntry[] {
     add(path, true);
   }
   const programs = [...entries].flatMap(([path, { body }]) => (body?.slice(1, 4).toString() === "ELF" ? path : []));
-  for (const [, library] of output("ldd", programs)
-    .toString()
-    .matchAll(/(\/\S+) \(0x/g))
-    add(library!, false);
+  const libraries =
+    output("ldd", programs)
+      .toString()
+      .match(/\/\S+(?= \(0x)/g) ?? [];
+  for (const library of libraries) add(library, false);
+  // Without its cache, the loader finds no library outside the standard folders.
+  if (libraries.length > 0) add("/etc/ld.so.cache", false);
   return [...entries.values()];
 }
 
