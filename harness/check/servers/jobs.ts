@@ -24,6 +24,8 @@ export interface GivenUp {
   /** The wait began at the heal. */
   readonly waitedUs: number;
   readonly events: number;
+  /** Whether any poll was held back during the wait. */
+  readonly hasSlowedPolls?: boolean;
   /** Set if the jobs were done only when the polls were held back, from `atUs` on. What has happened since does not count. */
   readonly release?: { readonly atUs: number; readonly heldUs: number } | undefined;
   /** The earliest timer that was set after the first submit, and that had been pending for most of the wait. */

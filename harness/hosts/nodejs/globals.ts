@@ -3,7 +3,6 @@
  * `Function("return this")()` and Node's own streams bypass those. The patched globals forward to the running process.
  */
 
-import crypto from "node:crypto";
 import process from "node:process";
 import zlib from "node:zlib";
 import { fixLocale } from "../../sim/contract/locale.ts";
@@ -177,8 +176,6 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   for (const [holder, name, read] of temporalClock) dispatch(holder, name, (globals) => read(globals["Date"] as DateConstructor));
   dispatch(process, "hrtime", member("process", "hrtime"));
   for (const [name, create] of zlibStreams) dispatch(zlib, name, () => create);
-  // fetch generates the boundary of a form with it.
-  dispatch(crypto, "randomInt", () => (min: number, max: number) => min + Math.floor(currentProcess()!.random() * (max - min)));
   // node:path asks for it.
   dispatch(process, "cwd", member("process", "cwd"));
 

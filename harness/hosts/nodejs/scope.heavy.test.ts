@@ -173,6 +173,23 @@ describe("as in Node", () => {
 });
 
 describe("on every machine", () => {
+  it("a form has the same boundary in every run", async () => {
+    const probe: Probe = async ({ require, fetch }) => {
+      const server = require<typeof http>("node:http").createServer((request, response) =>
+        request.pipe(response.setHeader("content-type", request.headers["content-type"]!)),
+      );
+      const body = new FormData();
+      body.set("file", new Blob(["contents"]));
+      const echo = await fetch(`http://${loopback}:${await listen(server)}`, { method: "POST", body });
+      const form = await echo.formData();
+      server.close().closeAllConnections();
+      return [echo.headers.get("content-type"), await (form.get("file") as Blob).text()];
+    };
+    const first = await hostedResult(probe);
+    expect(first).toMatch(/boundary=----formdata.*"contents"/);
+    expect(await hostedResult(probe)).toEqual(first);
+  });
+
   afterEach(() => void vi.unstubAllEnvs());
 
   it("local time is UTC", async () => {

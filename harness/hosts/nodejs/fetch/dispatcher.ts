@@ -1,6 +1,7 @@
 /** Runs Node's own fetch with a dispatcher that sends its requests over the simulated network. */
 
 import type { Flow, Outgoing, Receiver } from "./exchange.ts";
+import { withSeededBoundary } from "./form-boundary.ts";
 
 export const realFetch = globalThis.fetch;
 
@@ -49,7 +50,8 @@ export function fetchInFull(
 function dispatcherOf(send: Send): object {
   return {
     dispatch({ origin, path, method, headers, body }: Request, handler: Handler): boolean {
-      send({ url: new URL(path, origin), method, headers: headersOf(headers), body }, (flow) => receiverOf(handler, flow));
+      const request = withSeededBoundary({ url: new URL(path, origin), method, headers: headersOf(headers), body });
+      send(request, (flow) => receiverOf(handler, flow));
       return true;
     },
   };

@@ -64,7 +64,7 @@ writeFiles(folder, {
     // What a sweep would do, at a poll that meets a condition. The dropped order can stand for one whose stuck worker renews a lease.
     let [polls, renewedAt] = [0, Date.now()];
     const chores = {
-      nightly: () => new Date().toISOString().includes("T03:00"),
+      nightly: () => new Date().toISOString().includes("T03:17"),
       counted: () => polls % 18000 === 0,
       expired: () => Date.now() - renewedAt > 30000,
     };
@@ -180,7 +180,7 @@ it("reaches a lease of days if the poll has jitter", async () => {
 });
 
 it.each([
-  ["in the minute of 03:00", "nightly", 60_000],
+  ["in the minute of 03:17", "nightly", 60_000],
   ["at every 18,000th poll", "counted", 100],
 ])("waits for a sweep that runs %s", async (_name, chore, poll) => {
   const { status, text } = await run(effects, "runs: 1", `env: { SLEEP: "10", DROP: "1002", POLL: "${poll}", CHORE: ${chore} }`);
@@ -232,8 +232,14 @@ it.each([
 
 it.each([
   ["", "Nothing was left to happen"],
-  ["1000", "The run went on for 32 days after the faults had ended. done-once"],
-  ["4", "The run went on for 32 days after the faults had ended. done-once"],
+  [
+    "1000",
+    "The run went on for 32 days after the faults had ended. The servers' polls were slowed for most of that time. done-once",
+  ],
+  [
+    "4",
+    "The run went on for 32 days after the faults had ended. The servers' polls were slowed for most of that time. done-once",
+  ],
 ])("calls a dropped job lost, with a poll of '%s' ms", async (poll, reason) => {
   const { status, text } = await run(effects, "runs: 1", `env: { SLEEP: "10", DROP: "1002", POLL: "${poll}" }`);
   expect([status, text]).toEqual([

@@ -8,7 +8,7 @@
  * 2. Rounds of a second, for an hour, or half an hour if that is costly. Then full speed again, because a job may need a fast heartbeat, or count its polls.
  * 3. One round of minutes. It lets a lease expire that a stuck worker renews forever. Later rounds would do that too, and hide the bug, so
  *    a job that only this round *releases* counts as not done.
- * 4. Rounds of 15 minutes and more, for a month. Then full speed again.
+ * 4. Rounds of a minute for a day, if that is cheap, and of 15 minutes and more for a month. Then full speed again.
  *
  * The wait ends in one of these ways:
  * - The jobs are done.
@@ -147,6 +147,7 @@ class Wait {
     if (this.eventsSince(slowed) > maxEvents) return this.giveUpByTime();
     const release = this.tryRelease();
     if (release !== undefined) return release;
+    this.passInMinutes();
     const held = markOf(cluster);
     const isSpent = (): boolean =>
       this.eventsSince(slowed) > maxEvents ||
@@ -173,6 +174,14 @@ class Wait {
     // If most polls were left out, so was a chore that is due at every 10,000th.
     const fastRate = this.rateSince(fast);
     if (fastRate >= 2 * slowRate && fastRate * halfHourUs <= maxFullSpeedEvents) this.passAtFullSpeed(halfHourUs);
+  }
+
+  /** Meets a daily schedule at any minute, such as 03:17, unless the first rounds show that a day of them is too costly. */
+  private passInMinutes(): void {
+    const from = markOf(this.cluster);
+    const isCostly = (): boolean =>
+      this.cluster.nowUs - from.us >= 10 * minuteUs && this.rateSince(from) * dayUs > maxEventsOfJob;
+    this.pass({ untilUs: from.us + dayUs + minuteUs, roundUs: minuteUs, ends: isCostly });
   }
 
   /** The third stage. Undefined unless it has released the jobs. */
@@ -217,7 +226,13 @@ class Wait {
     const { cluster, healed, state } = this;
     if (state === "done") return undefined;
     const [waitedUs, events] = [cluster.nowUs - healed.us, this.eventsSince(healed)];
-    return { reason: state === "idle" ? state : reason, waitedUs, events, timer: this.pendingTimer() };
+    return {
+      reason: state === "idle" ? state : reason,
+      waitedUs,
+      events,
+      timer: this.pendingTimer(),
+      hasSlowedPolls: this.hasPolls,
+    };
   }
 
   private giveUpByTime(): GivenUp | undefined {
@@ -278,7 +293,7 @@ export function roughly(us: number): string {
 }
 
 /** Says how long a missing job was waited for. */
-export function describeWait({ reason, waitedUs, events, timer, release }: GivenUp): string {
+export function describeWait({ reason, waitedUs, events, timer, release, hasSlowedPolls }: GivenUp): string {
   if (reason === "idle") return "Nothing was left to happen: no server had a timer, and no message was under way.";
   const waited = `The run went on for ${roughly(waitedUs)} after the faults had ended.`;
   if (reason === "real-time") return `${waited} If the job may come even later, raise \`settle\`.`;
@@ -291,8 +306,9 @@ export function describeWait({ reason, waitedUs, events, timer, release }: Given
     const perSecond = Math.round((events * 1_000_000) / waitedUs);
     return `${waited} That is too short to tell a lost job from a late one, and the servers are too busy for a longer wait, with ${perSecond} events in a simulated second. For the test, shorten their leases, or let them poll less often.`;
   }
-  if (timer === undefined) return waited;
-  return `${waited} ${timer.node} still had a timer of ${roughly(timer.dueUs - timer.setAtUs)}; if the job waits for that, shorten it for the test.`;
+  const slowed = hasSlowedPolls === true ? `${waited} The servers' polls were slowed for most of that time.` : waited;
+  if (timer === undefined) return slowed;
+  return `${slowed} ${timer.node} still had a timer of ${roughly(timer.dueUs - timer.setAtUs)}; if the job waits for that, shorten it for the test.`;
 }
 
 /** `example` says how long one has taken. */
