@@ -54,7 +54,7 @@ export default defineApp({
 
 describe("a Go server", { timeout: 300_000 }, () => {
   const { folder, write, run, read, start } = project();
-  write("go.mod", "module example.com/store", "go 1.21");
+  write("go.mod", "module example.com/store", "go 1.27");
   write("main.go", source);
   write("store.app.ts", app());
   const cut = "faults: [{ power-cut: store, at: 700ms, for: 10ms }]";

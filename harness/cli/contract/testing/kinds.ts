@@ -124,10 +124,10 @@ export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
     shardedRuns: 2,
     files: {
       "store.app.js": app({ go: "./", cover: false }, httpClient),
-      "go.mod": "module store\ngo 1.24\nrequire example.com/edits v0.0.0\nreplace example.com/edits => ./edits\n",
+      "go.mod": "module store\ngo 1.27\nrequire example.com/edits v0.0.0\nreplace example.com/edits => ./edits\n",
       "main.go": goServer,
       "assets/banner.txt": "store",
-      "edits/go.mod": "module example.com/edits\ngo 1.24\n",
+      "edits/go.mod": "module example.com/edits\ngo 1.27\n",
       "edits/more.go": "package edits\n",
     },
     added: { "more.go": "package main\n" },

@@ -8,7 +8,7 @@ import { project } from "../../../hosts/live/testing/project.ts";
 function goModule() {
   const own = project();
   rmSync(join(own.folder, "package.json"));
-  own.write("go.mod", "module example.com/mine", "go 1.21");
+  own.write("go.mod", "module example.com/mine", "go 1.27");
   return own;
 }
 
@@ -104,12 +104,12 @@ describe("a module whose server is a tool", { timeout: 300_000 }, () => {
   write(
     "go.mod",
     "module example.com/mine",
-    "go 1.24",
+    "go 1.27",
     "tool example.org/kv",
     "require example.org/kv v0.0.0",
     "replace example.org/kv => ./.kv",
   );
-  write(".kv/go.mod", "module example.org/kv", "go 1.24");
+  write(".kv/go.mod", "module example.org/kv", "go 1.27");
   // The first node holds the register, and the others refer to it.
   write(
     ".kv/main.go",

@@ -54,7 +54,7 @@ export function fromCrates(name: string, optLevel: number): Installer {
   return (folder, version) => {
     mkdirSync(folder);
     const manifest = [
-      'package = { name = "driver", version = "0.0.0", edition = "2021" }',
+      'package = { name = "driver", version = "0.0.0", edition = "2024" }',
       'bin = [{ name = "driver", path = "../driver.rs" }]',
       `dependencies = { ${name} = "=${version}" }`,
       `profile.release = { opt-level = ${optLevel}, debug = "line-tables-only" }`,

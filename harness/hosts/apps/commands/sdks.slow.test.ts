@@ -25,7 +25,7 @@ async function expectVerdicts(shop: object, sourceLine?: string): Promise<string
 }
 
 it("Go, as a role and as an executable", { timeout: 600_000 }, async () => {
-  write("go.mod", "module shop", "go 1.24", "require github.com/antithesishq/antithesis-sdk-go v0.9.0");
+  write("go.mod", "module shop", "go 1.27", "require github.com/antithesishq/antithesis-sdk-go v0.9.0");
   build("go mod tidy && go build -o shop .");
   await expectVerdicts({ go: "." }, "main.go:14");
   await expectVerdicts({ executable: "./shop" }, "main.go:14");
@@ -39,7 +39,7 @@ it("Python", async () => {
 it("Rust, also in an image whose library would swallow the assertions", { timeout: 600_000 }, async () => {
   write(
     "Cargo.toml",
-    'package = { name = "stock", version = "0.1.0", edition = "2021" }',
+    'package = { name = "stock", version = "0.1.0", edition = "2024" }',
     'bin = [{ name = "stock", path = "stock.rs" }]',
     'dependencies = { antithesis_sdk = "=0.4.0", serde_json = "1" }',
   );

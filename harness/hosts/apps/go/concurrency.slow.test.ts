@@ -33,10 +33,10 @@ describe.skipIf(unsupportedPlatform() !== undefined)("a Go server", () => {
 
   it("is delayed at the lines that make system calls, in any module of its workspace", async () => {
     const { write, run } = workspace;
-    write("go.work", "go 1.26", "use ./server", "use ./database");
-    write("server/go.mod", "module server", "go 1.26");
+    write("go.work", "go 1.27", "use ./server", "use ./database");
+    write("server/go.mod", "module server", "go 1.27");
     write("server/main.go", server);
-    write("database/go.mod", "module database", "go 1.26");
+    write("database/go.mod", "module database", "go 1.27");
     write("database/ids.go", database);
     const operate = 'operate: async (_op, { signal }) => (await fetch("http://ids:8080/", { signal })).json()';
     write("ids.app.ts", appWith('ids: { go: "./server" }', operate));

@@ -34,7 +34,7 @@ export default defineApp({
 });`;
 
 it.skipIf(unsupportedPlatform() !== undefined)("shows the delay and the cycle, without changing the digest", async () => {
-  write("go.mod", "module example.com/kv", "go 1.22");
+  write("go.mod", "module example.com/kv", "go 1.27");
   write("main.go", server);
   write("kv.app.ts", app);
   write(
@@ -58,7 +58,7 @@ it.skipIf(unsupportedPlatform() !== undefined)("shows the delay and the cycle, w
 });
 
 it.skipIf(unsupportedPlatform() !== undefined)("warns of a listed line at which nothing was delayed", async () => {
-  write("go.mod", "module example.com/kv", "go 1.22");
+  write("go.mod", "module example.com/kv", "go 1.27");
   write("main.go", server);
   // With only GET requests there is no deadlock.
   write("kv.app.ts", app.replace('op.f === "read" ? "GET" : "PUT"', '"GET"').replace("return null", "return op.value"));

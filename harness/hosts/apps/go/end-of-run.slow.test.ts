@@ -5,7 +5,7 @@ import { unsupportedPlatform } from "../../go/native/target.ts";
 import { project } from "../../live/testing/project.ts";
 
 const { write, start, run } = project();
-write("go.mod", "module example.com/end", "go 1.22");
+write("go.mod", "module example.com/end", "go 1.27");
 
 const replay = async (said: string): Promise<string> =>
   (await start("replay", /replay (reports\/\S+\.yaml)/.exec(said)![1]!).ended).said;

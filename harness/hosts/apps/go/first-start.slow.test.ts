@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { project } from "../../live/testing/project.ts";
 
 const { folder, write, run, start, read } = project();
-write("go.mod", "module example.com/ids", "go 1.26");
+write("go.mod", "module example.com/ids", "go 1.27");
 write(
   "main.go",
   "package main",

@@ -39,7 +39,7 @@ func requestOverHTTP2() {
 	(&http.Client{Transport: &http.Transport{Protocols: protocols}}).Get("http://localhost:8080/fail")
 }`;
 
-write("go.mod", "module example.com/ids", "go 1.26");
+write("go.mod", "module example.com/ids", "go 1.27");
 write("main.go", server);
 write(
   "ids.app.ts",

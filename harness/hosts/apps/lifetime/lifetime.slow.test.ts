@@ -131,7 +131,7 @@ while True:
 });
 
 describe("a Go role", () => {
-  write("go/go.mod", "module example.com/ids", "go 1.26");
+  write("go/go.mod", "module example.com/ids", "go 1.27");
   write(
     "go/main.go",
     `package main

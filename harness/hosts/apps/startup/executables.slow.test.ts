@@ -38,7 +38,7 @@ VC799I4qfLqNb/2AbW1T4CmkLncgJHHG2zCUN/trmX1Sl8EZbFeyV17gb692gpkW
 SuqCm1vMR/0cCw==
 -----END CERTIFICATE-----`;
 
-write("go.mod", "module example.com/ids", "go 1.26");
+write("go.mod", "module example.com/ids", "go 1.27");
 write("main.go", server);
 write("server.pem", certificate);
 write(

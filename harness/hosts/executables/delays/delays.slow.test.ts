@@ -52,7 +52,7 @@ fn main() {
 
 it.skipIf(!canRun("rustc", "addr2line"))("tolerated finds a race between two critical sections in Rust", async () => {
   write("src/main.rs", rust);
-  build("rustc -g -O --edition=2021 src/main.rs -o ids");
+  build("rustc -g -O --edition=2024 src/main.rs -o ids");
   define({ executable: "./ids" }, "faults: [tolerated]");
   const { said } = await search(100);
   expect(said).toMatch(/has its thread ids#\d delayed for [\d.]+ ms at src\/main\.rs:[56], before /);

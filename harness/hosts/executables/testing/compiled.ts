@@ -10,7 +10,7 @@ import { type Options, simulate } from "./hosted.ts";
 const compilers: Readonly<Record<string, readonly string[]>> = {
   ".c": ["gcc", "-pthread"],
   ".cpp": ["g++", "-pthread"],
-  ".rs": ["rustc", "--edition=2021"],
+  ".rs": ["rustc", "--edition=2024"],
 };
 
 export function compiledPrograms() {

@@ -15,7 +15,7 @@ const root = mkdtempSync(join(tmpdir(), "seedquake-go-"));
 afterAll(() => rmSync(root, { recursive: true }));
 afterEach(() => vi.unstubAllEnvs());
 
-const goMod = "module example.com/node\n\ngo 1.21\n";
+const goMod = "module example.com/node\n\ngo 1.27\n";
 const main = "package main\n\nfunc main() { println(1) }\n";
 const goRoot = (): string => execFileSync("go", ["env", "GOROOT"], { encoding: "utf8" }).trim();
 
@@ -41,7 +41,7 @@ test("a module depends on the sources, and not on their folder", async () => {
 
 test("a package builds in a workspace, and without a module", async () => {
   const files = {
-    "go.work": "go 1.21\n\nuse ./node\nuse ./lib\n",
+    "go.work": "go 1.27\n\nuse ./node\nuse ./lib\n",
     "lib/go.mod": goMod.replace("node", "lib"),
     "lib/lib.go": "package lib\n",
     "node/go.mod": goMod,
