@@ -60,9 +60,12 @@ export function installedFiles(wanted: readonly string[]): TarEntry[] {
     output("ldd", programs)
       .toString()
       .match(/\/\S+(?= \(0x)/g) ?? [];
-  for (const library of libraries) add(library, false);
-  // Without its cache, the loader finds no library outside the standard folders.
-  if (libraries.length > 0) add("/etc/ld.so.cache", false);
+  for (const library of libraries) {
+    add(library, false);
+    // The image has no ld.so.cache, so its loader searches only the standard folders.
+    const link = `/usr/lib/${basename(library)}`;
+    if (!/^(\/usr)?\/lib/.test(library)) entries.set(link, { name: link.slice(1), type: "symlink", linkname: library });
+  }
   return [...entries.values()];
 }
 
