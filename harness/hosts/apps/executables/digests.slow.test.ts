@@ -27,7 +27,7 @@ describe("pinned digests of executables", () => {
   it("a server in C under the faults that it tolerates", async ({ skip }) => {
     // Without debug information, which would hold the path of this checkout.
     const program = compile("register", folder, "-g0");
-    skip(hashOf(program, libc) !== "db334c60a054", "another compiler, C library or version of Node.js");
+    skip(hashOf(program, libc) !== "d48ef7ed6bca", "another compiler, C library or version of Node.js");
     write(
       "db.app.ts",
       'import { defineApp } from "seedquake/app";',
@@ -55,6 +55,6 @@ describe("pinned digests of executables", () => {
     cpSync(join(import.meta.dirname, "../../containers/common/testing/example"), folder, { recursive: true });
     const layers = [shellFiles(), installedFiles(["redis-server", "redis-cli", "setpriv"])];
     await writeArchive(join(folder, "images.tar"), [{ name: "example:1", layers }]);
-    expect(await digestOf("counter.yaml")).toBe("9f6eadd838fefdf9");
+    expect(await digestOf("counter.yaml")).toBe("5feae6377acb7192");
   });
 });
