@@ -18,9 +18,10 @@ export const sharedWithNode = [
 ];
 
 /** The globals of Node.js that are undefined in a page or a worker, unless it has its own. See also `lackedDespiteNode`. */
-export const hiddenGlobals = "process Buffer setImmediate clearImmediate Navigator Storage localStorage sessionStorage".split(
-  " ",
-);
+export const hiddenGlobals = ["process", "Buffer", "setImmediate", "clearImmediate", "Navigator"];
+
+/** What Node.js and pages have. In a worker they are not declared, so that `try { store = localStorage; } catch {}` takes its fallback. */
+export const storageGlobals: readonly string[] = ["Storage", "localStorage", "sessionStorage"];
 
 /** Those of pages and of workers. */
 const scopeGlobals: readonly string[] = [
@@ -46,6 +47,7 @@ export const pageGlobals: readonly string[] = [
   ...scopeGlobals,
   ...["window", "top", "parent", "opener", "Window", "document", "devicePixelRatio", "SharedWorker"],
   ...["requestIdleCallback", "cancelIdleCallback"],
+  ...storageGlobals,
   ...["BeforeUnloadEvent", "FocusEvent", "PageTransitionEvent", "StorageEvent", "ServiceWorkerContainer"],
 ];
 

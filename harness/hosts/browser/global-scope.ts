@@ -15,7 +15,7 @@ import { createNavigator } from "./apis/surroundings.ts";
 import { createTimers } from "./apis/timers.ts";
 import type { ScriptHost } from "./bundle/run.ts";
 import { createCaches } from "./caches/index.ts";
-import { hiddenGlobals, pageGlobals, sharedWithNode, workerGlobals } from "./global-names.ts";
+import { hiddenGlobals, pageGlobals, sharedWithNode, storageGlobals, workerGlobals } from "./global-names.ts";
 import { ProfileDatabases } from "./indexeddb/databases.ts";
 import { MissingApis } from "./missing-apis.ts";
 import { createEventSource } from "./network/event-source.ts";
@@ -47,7 +47,7 @@ export function defineErrorHandler(type: { readonly prototype: EventTarget }): v
 }
 
 const [namesOfPage, namesOfWorker] = [new Set(pageGlobals), new Set(workerGlobals)];
-const hiddenNames: ReadonlySet<PropertyKey> = new Set([...hiddenGlobals, "global"]);
+const hiddenNames: ReadonlySet<PropertyKey> = new Set([...hiddenGlobals, ...storageGlobals, "global"]);
 
 /** The copies of the global variables in a page's modules. Dexie replaces `Promise` thousands of times a second, so each name has its own list. */
 class Bindings {
@@ -145,7 +145,7 @@ function commonGlobals(load: PageLoad, node: Runtime, global: PageTarget, missin
 
 /** Makes `target` the global object of a page or a worker. `node`: the runtime of its process as a Node.js program. */
 export function openScope<T extends PageTarget>(load: PageLoad, node: Runtime, target: T): GlobalScope<T> {
-  const missing = new MissingApis(load.app);
+  const missing = new MissingApis(load.app, load.worker !== undefined);
   const bindings = new Bindings();
   const global = asGlobalObject(target, load, missing, bindings);
   const { globals, closeSockets } = commonGlobals(load, node, global, missing);

@@ -86,6 +86,18 @@ describe("the globals of Node.js", () => {
     expect((await runPage(wrap(code))).lines("tab")).toEqual(["0 UTC"]);
   });
 
+  it.each([
+    ["a plain script", ""],
+    ["a bundle", 'import "./empty.js";'],
+  ])("leave localStorage undeclared in %s of a worker, until that defines it", async (_, head) => {
+    const code = `${head} try { console.log(localStorage); } catch (error) { console.log(error.name); }
+      console.log(typeof sessionStorage, "Storage" in self, self.localStorage);
+      self.localStorage = "own"; console.log(localStorage);`;
+    const page = 'new Worker(new URL("./worker.js", import.meta.url), { type: "module" }); console.log(localStorage.length);';
+    const { lines } = await runPage({ page, files: { "worker.js": code, "empty.js": "" } });
+    expect(lines("tab")).toEqual(["0", "ReferenceError", "undefined false undefined", "own"]);
+  });
+
   it("do not excuse a worker that uses localStorage", async () => {
     const { run } = await runPage(inWorker('localStorage.getItem("key");'));
     expect(run.verdict).toBe("invalid");

@@ -10,7 +10,7 @@ import { endAfterRefusal } from "../nodejs/builtins/refused.ts";
 import { type AbsentApi, noteAbsentRead } from "../nodejs/lacking.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { lineOfError } from "../nodejs/places.ts";
-import { hiddenGlobals } from "./global-names.ts";
+import { hiddenGlobals, storageGlobals } from "./global-names.ts";
 import { isStandard, lackedDespiteNode } from "./standard-names.ts";
 
 /** A chain of calls may continue on the next lines. */
@@ -73,18 +73,40 @@ function elementNamed(name: PropertyKey): unknown {
 export function watchMissingGlobals(): void {
   const prototype = Object.getPrototypeOf(globalThis) as object;
   const base = Object.getPrototypeOf(prototype) as object;
+  const storage = takeFromGlobal(storageGlobals);
+  const holderOf = (name: PropertyKey): object => (Object.hasOwn(storage, name) ? (ownOfWorker() ?? storage) : base);
   const watcher = new Proxy(base, {
-    has: (_, name) => name in base || pageLacking(name) !== undefined || elementNamed(name) !== undefined,
+    has: (_, name) => name in holderOf(name) || pageLacking(name) !== undefined || elementNamed(name) !== undefined,
     get(_, name, receiver) {
       const proc = pageLacking(name);
-      return proc === undefined ? (Reflect.get(base, name, receiver) ?? elementNamed(name)) : readGlobal(proc, String(name));
+      return proc === undefined
+        ? (Reflect.get(holderOf(name), name, receiver) ?? elementNamed(name))
+        : readGlobal(proc, String(name));
     },
     set: (_, name, value, receiver) =>
-      pageLacking(name)?.published.set(name, value) !== undefined || Reflect.set(base, name, value, receiver),
+      pageLacking(name)?.published.set(name, value) !== undefined || Reflect.set(holderOf(name), name, value, receiver),
   });
   Object.setPrototypeOf(prototype, watcher);
   afterRun(() => Object.setPrototypeOf(prototype, base));
   for (const name of lackedDespiteNode) if (!hiddenGlobals.includes(name)) hideFromPages(name);
+}
+
+/** Moves globals of Node.js to a new object until the run ends, so that V8 asks the proxy for them. */
+function takeFromGlobal(names: readonly string[]): object {
+  const taken = {};
+  for (const name of names) {
+    const descriptor = Object.getOwnPropertyDescriptor(globalThis, name)!;
+    Object.defineProperty(taken, name, descriptor);
+    Reflect.deleteProperty(globalThis, name);
+    afterRun(() => Object.defineProperty(globalThis, name, descriptor));
+  }
+  return taken;
+}
+
+/** If a worker is running: the globals that it has defined itself, such as polyfills. */
+function ownOfWorker(): object | undefined {
+  const proc = currentProcess();
+  return proc !== undefined && ofProcess.get(proc)?.isOfWorker === true ? Object.fromEntries(proc.published) : undefined;
 }
 
 /** For a global that Node.js has, so that V8 never reaches the proxy. */
@@ -105,12 +127,14 @@ function hideFromPages(name: string): void {
 export class MissingApis {
   /** Set for a page with a DOM. Returns the element that has this id or name, if there is one. */
   namedElement: ((name: string) => unknown) | undefined;
+  readonly isOfWorker: boolean;
   private readonly app: AppProcess;
   /** By the full name of an absent API: its last name, and an error with the stack of its latest read. The latest comes last. */
   private readonly reads = new Map<string, { readonly name: string; readonly place: Error }>();
 
-  constructor(app: AppProcess) {
+  constructor(app: AppProcess, isOfWorker: boolean) {
     this.app = app;
+    this.isOfWorker = isOfWorker;
     ofProcess.set(app, this);
   }
 

@@ -17,11 +17,27 @@ function hasInvalidName(selector: string): boolean {
   return invalidName.test(text) && !/:(?:is|where)\(|\/\*/i.test(text);
 }
 
+const escaped = String.raw`\\(?:[\da-f]{1,6}\s?|.)`;
+/** A string; an id, a class or an unquoted value; or an escape elsewhere. */
+const selectorPart = new RegExp(
+  String.raw`(["'])((?:${escaped}|(?!\1).)*)\1|([#.]|=\s*)((?:${escaped}|[\w\x80-\uffff-])+)|${escaped}`,
+  "gis",
+);
+
+/** The library reads an escape correctly only as hexadecimal digits in a string. So `#\31 a`, from `CSS.escape`, becomes `[id="\31 a"]`. */
+function withQuotedEscapes(selector: string): string {
+  return selector.replace(selectorPart, (part: string, _?: string, text?: string, sign?: string, name?: string) => {
+    if (!part.includes("\\") || (text ?? name) === undefined) return part;
+    const value = (text ?? name)!.replace(/\\([^\da-f])|"/giu, (quote, char = quote) => `\\${char.codePointAt(0).toString(16)} `);
+    return sign === "#" ? `[id="${value}"]` : sign === "." ? `[class~="${value}"]` : `${sign ?? ""}"${value}"`;
+  });
+}
+
 function toSelector(value: unknown): string {
   const selector = String(value);
   if (selector.trim() === "" || hasInvalidName(selector))
     throw new DOMException(`'${selector}' is not a valid selector.`, "SyntaxError");
-  return selector;
+  return selector.includes("\\") ? withQuotedEscapes(selector) : selector;
 }
 
 function toToken(value: unknown): string {

@@ -26,10 +26,47 @@ function restoreNames({ inner }: Library): void {
       Object.defineProperty(type, "name", { value: name });
 }
 
+function addRowsOfSections({ inner, keys }: Library): void {
+  Object.defineProperty(inner.HTMLTableSectionElement.prototype, "rows", {
+    configurable: true,
+    get(this: Loose) {
+      return new inner.HTMLCollection(keys.illegalConstructor, () => [...this.children].filter((row) => row.localName === "tr"));
+    },
+  });
+}
+
+const insertions: Readonly<Record<string, string>> = {
+  beforebegin: "before",
+  afterbegin: "prepend",
+  beforeend: "append",
+  afterend: "after",
+};
+
+/** The library drops inserted rows and cells, because it parses them without their parent. It also reverses nodes that it inserts after something. */
+function correctInsertedHtml({ inner }: Library): void {
+  inner.Element.prototype.insertAdjacentHTML = function (this: Loose, position: string, html: unknown): void {
+    const { localName } = (/^(?:beforebegin|afterend)$/.test(position) ? this.parentElement : this) ?? {};
+    const context = this.ownerDocument.createElement(
+      /^(?:table|thead|tbody|tfoot|tr|colgroup)$/.test(localName) ? localName : "div",
+    );
+    context.innerHTML = String(html);
+    this[insertions[position]!](...context.childNodes);
+  };
+  Object.defineProperty(inner.Element.prototype, "outerHTML", {
+    set(this: Loose, html: unknown) {
+      if (this.parentNode === null) return;
+      this.insertAdjacentHTML("afterend", String(html ?? ""));
+      this.remove();
+    },
+  });
+}
+
 export function correctLibrary(library: Library): void {
   const { inner } = library;
   iterateLive(library);
   restoreNames(library);
+  addRowsOfSections(library);
+  correctInsertedHtml(library);
   for (const [type, names] of Object.entries(unscopables))
     Object.defineProperty(holderOf(inner[type].prototype, "append"), Symbol.unscopables, {
       value: Object.setPrototypeOf(Object.fromEntries(names.map((name) => [name, true])), null),

@@ -13,6 +13,7 @@ import * as url from "node:url";
 import * as util from "node:util";
 import { compileFunction } from "node:vm";
 import { outsideProcess } from "../../nodejs/app-process.ts";
+import { createProxyClass } from "./named-properties.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the library's declarations leave out the members that the simulation replaces
 export type Loose = any;
@@ -37,7 +38,7 @@ let compiled: ((...args: unknown[]) => void) | undefined;
 function compile(): (...args: unknown[]) => void {
   const folder = import.meta.url.endsWith(".ts") ? "../../../../dist/harness" : "../../..";
   const text = readFileSync(new URL(`${folder}/libraries/happy-dom.cjs`, import.meta.url), "utf8");
-  const parameters = ["module", "require", "globalThis", "process", ...variables];
+  const parameters = ["module", "require", "globalThis", "process", "Proxy", ...variables];
   return compileFunction(`"use strict";${text}`, parameters, { filename: libraryFile }) as () => void;
 }
 
@@ -87,7 +88,8 @@ export function openLibrary(window: Loose, href: string): Library {
   const global = new Proxy(own, { get: (_, name) => own[name] ?? Reflect.get(globalThis, name) });
   const module: Loose = {};
   const require = (name: string): unknown => modules[name.replace("node:", "")] ?? {};
-  compiled(module, require, global, { platform: "linux", arch: "x64" }, ...variables.map((name) => window[name]));
+  const process = { platform: "linux", arch: "x64" };
+  compiled(module, require, global, process, createProxyClass(libraryFile), ...variables.map((name) => window[name]));
   const { GlobalWindow, EventTarget, WindowBrowserContext, PropertySymbol: keys } = module.exports;
   aliasFields(event.prototype, keys);
   const settings = { disableCSSFileLoading: true, disableJavaScriptFileLoading: true, handleDisabledFileLoadingAsSuccess: true };

@@ -12,7 +12,6 @@ const lacking: Readonly<Record<string, string>> = {
   HTMLInputElement: "showPicker webkitEntries",
   HTMLOptionElement: "defaultSelected label",
   HTMLSelectElement: "namedItem showPicker",
-  HTMLTableSectionElement: "rows",
   HTMLVideoElement: "cancelVideoFrameCallback requestPictureInPicture requestVideoFrameCallback videoHeight videoWidth",
   Node: "isDefaultNamespace lookupNamespaceURI lookupPrefix",
   ShadowRoot: "elementFromPoint elementsFromPoint getSelection setHTML styleSheets",

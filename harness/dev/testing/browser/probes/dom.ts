@@ -22,6 +22,29 @@ const calls: Readonly<Record<string, string>> = {
   '(Array.from(p.getElementsByTagName("a"), (a) => a.remove()), p.children.length)': "1",
   '[new Text(), document.createComment(""), $("form")].map((node) => node.constructor.name)': "Text,Comment,HTMLFormElement",
   '(p.setAttribute("onclick", "remove(this)"), (window.remove = (p) => (p.id = "own")), p.click(), p.id)': "own",
+  '["1a", "-1", "a b", "a,b", ":r1:", `"(`].map((id) => ((p.lastChild.id = id), p.querySelectorAll("#" + CSS.escape(id)).length))':
+    "1,1,1,1,1,1",
+  '((p.className = "2xl:a w-1/2"), p.matches(`p.${CSS.escape("2xl:a")}.${CSS.escape("w-1/2")}:not(#${CSS.escape("1")})`))':
+    "true",
+  '((p.title = `1 "a"`), [`[title=${CSS.escape(p.title)}]`, `[title="${CSS.escape(p.title)}"]`].map((one) => p.matches(one)))':
+    "true,true",
+  '(p.dataset["item-id"] = 1)': "SyntaxError",
+  '((p.dataset.itemId = 1), [p.dataset.itemId, p.dataset.itemID, p.dataset["item-id"], "item-id" in p.dataset])': "1,,,false",
+  "((p.dataset.itemID = 1), [p.getAttributeNames(), JSON.stringify(p.dataset)])": 'data-item-i-d,{"itemID":"1"}',
+  '((p.innerHTML = "<form id=g><input name=title value=a><input name=id value=b></form>"), [p.firstChild.title.value, p.querySelector("#g").id.value])':
+    "a,b",
+  '((p.innerHTML = "<form><button id=reset></button></form>"), p.firstChild.reset())': "TypeError",
+  '((p.innerHTML = "<form><input><button id=reset type=reset></button></form>"), document.body.append(p), (p.firstChild[0].value = "a"), p.firstChild.reset.click(), p.remove(), p.firstChild[0].value.length)':
+    "0",
+  '((p = document.createElement("tbody")), [p.rows, p.insertAdjacentHTML("beforeend", "<tr><td>a</td></tr>")][0][0].cells.length)':
+    "1",
+  '((p.innerHTML = "<table><tr><td>a</table>"), p.querySelector("td").insertAdjacentHTML("beforebegin", "<td>b<td>c"), p.querySelector("table").insertAdjacentHTML("beforeend", "<tr><td>d"), [p.textContent, p.querySelectorAll("td").length])':
+    "bcad,4",
+  '((p.innerHTML = "<table><tr><td>a</table>"), (p.querySelector("tr").outerHTML = "<tr><td>b</td></tr>"), p.querySelector("tbody").innerHTML)':
+    "<tr><td>b</td></tr>",
+  '(p.insertAdjacentHTML("afterbegin", "a<b>b</b>c"), p.lastChild.insertAdjacentHTML("afterend", "d<b>e</b>"), p.textContent)':
+    "abcde",
+  '((p.firstChild.outerHTML = "x<b>y</b>z"), p.innerHTML)': "x<b>y</b>z<a></a><a></a>",
 };
 
 export const domFiles: Readonly<Record<string, string>> = {
