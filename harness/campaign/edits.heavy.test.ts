@@ -134,6 +134,7 @@ describe("a bug", () => {
 
   it.each([
     ["n2-is-silent", /; the glue must respond with ctx\.reply\.$/],
+    ["n2-hangs-in-an-edit", /; it has not responded since it got the (add|remove) at \S+, so check whether the glue still waits/],
     ["n2-falls-silent", /; its last response to a read came at [\d.]+s\.$/],
     [
       "n2-reads-slowly",

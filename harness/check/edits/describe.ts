@@ -171,6 +171,10 @@ function describeIsolated(isolated: readonly NodeId[]): string {
 
 /** What the earlier reads of a replica say about one that has had no response. `own`: the operations of that replica. */
 function explainSilence(own: readonly RecordedOperation[]): string {
+  const lastResponse = own.findLastIndex(({ outcome, hasLateResponse }) => outcome !== "info" || hasLateResponse);
+  const stuck = lastResponse < 0 ? undefined : own[lastResponse + 1];
+  if (stuck !== undefined && stuck.input.f !== "read")
+    return `it has not responded since it got the ${stuck.input.f} at ${formatTime(stuck.invokedAtUs)}, so check whether the glue still waits for that edit`;
   const heard = own.findLast(
     ({ input, outcome, hasLateResponse }) => input.f === "read" && (outcome === "ok" || hasLateResponse),
   );

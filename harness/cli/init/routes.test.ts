@@ -7,10 +7,11 @@ import { expect, it, onTestFinished } from "vitest";
 import { readPage } from "../../dev/testing/transcripts.ts";
 import { libraryRoutes, recommendRoutes } from "./routes.ts";
 
-function adviceFor(manifest: object): string {
+function adviceFor(manifest: object, files: Record<string, string> = {}): string {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-routes-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   return recommendRoutes(folder).join("\n");
 }
 
@@ -27,6 +28,13 @@ it("recommends both guides to a project with both kinds of library", () => {
     "for bullmq, pg-boss",
     "guides/workflows.md",
   ]);
+});
+
+it("recommends the guide to web apps for a Vite app whose server gets the draft", () => {
+  const manifest = { devDependencies: { vite: "8" } };
+  const server = { "server.js": 'require("node:http").createServer(() => {}).listen(3000);' };
+  expect(adviceFor(manifest, { "index.html": "", ...server })).toMatch(/^recommended for vite: .*\n.*web-apps\.md\n$/);
+  expect(adviceFor(manifest, { "index.html": "" })).toBe("");
 });
 
 it("recommends nothing for other packages", () => {

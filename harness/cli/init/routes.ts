@@ -4,8 +4,10 @@ import { statSync } from "node:fs";
 import { argument } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { findDatabases } from "./live/databases.ts";
+import { findServer } from "./server.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
 import { findIntegrationTests } from "./survey/integration-tests.ts";
+import { isViteApp } from "./vite/init-vite.ts";
 
 interface LibraryRoute {
   /** What the guide tests, after the word "test". */
@@ -79,7 +81,15 @@ export const libraryRoutes: readonly LibraryRoute[] = [
 export function recommendRoutes(folder: string): string[] {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
   const base = readCodebase(folder);
-  return [...recommendRace(folder, base), ...libraryRoutes.flatMap((route) => recommendGuide(route, base))];
+  const guides = libraryRoutes.flatMap((route) => recommendGuide(route, base));
+  return [...recommendRace(folder, base), ...guides, ...recommendPage(folder, base)];
+}
+
+/** `init` drafts the page of a Vite app only if the project has no server, whose draft comes first. */
+function recommendPage(folder: string, base: Codebase): string[] {
+  if (!isViteApp(base) || findServer(folder, base) === undefined) return [];
+  const subject = "that the page loses no edit, if it keeps data in the browser";
+  return recommendGuide({ subject, guide: "guides/web-apps.md", packages: ["vite"] }, base);
 }
 
 function recommendGuide({ subject, guide, packages }: LibraryRoute, base: Codebase): string[] {

@@ -13,6 +13,7 @@ export type Bug =
   | "n2-is-silent"
   | "all-are-silent"
   | "n2-falls-silent"
+  | "n2-hangs-in-an-edit"
   | "n2-reads-slowly"
   | "keeps-order-of-arrival"
   | "reads-a-constant"
@@ -35,6 +36,7 @@ type Entry = string;
 class Replica implements Node<{ readonly entries: readonly Entry[] }, EditOperation> {
   private entries: Entry[] = [];
   readonly #ctx: Context;
+  #editsAsked = 0;
   readonly #traits: Traits;
 
   constructor(ctx: Context, traits: Traits) {
@@ -65,6 +67,10 @@ class Replica implements Node<{ readonly entries: readonly Entry[] }, EditOperat
     const { bug } = this.#traits;
     if (bug === "all-are-silent" || (bug === "n2-is-silent" && this.#ctx.id === "n2")) return;
     if (bug === "n2-falls-silent" && this.#ctx.id === "n2" && this.#ctx.elapsed() > 8_000) return;
+    if (bug === "n2-hangs-in-an-edit" && this.#ctx.id === "n2") {
+      if (op.f !== "read") this.#editsAsked++;
+      if (this.#editsAsked > 1) return;
+    }
     if (bug === "n2-reads-slowly" && this.#ctx.id === "n2" && op.f === "read")
       return void this.#ctx.setTimer(`read ${request.id}`, 30_000, request);
     if (bug === "n2-refuses" && this.#ctx.id === "n2" && op.f !== "read") return void this.#ctx.fail(request, "no");
