@@ -166,7 +166,7 @@ function isolatedAmong(behind: readonly Reading[], { history, edits, hasFaults }
 
 function describeIsolated(isolated: readonly NodeId[]): string {
   if (isolated.length === 0) return "";
-  return ` ${listWords(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, check that the glue starts the library's synchronization, with the correct URL and document.`;
+  return ` ${listWords(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, either the app does not pass edits between its replicas, or the glue has not started or connected its synchronization.`;
 }
 
 /** What the earlier reads of a replica say about one that has had no response. `own`: the operations of that replica. */

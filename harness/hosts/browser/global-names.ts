@@ -31,7 +31,7 @@ const scopeGlobals: readonly string[] = [
   ...["globalThis", "global", "self", "location", "navigator", "origin", "isSecureContext", "crossOriginIsolated"],
   ...["EventTarget", "addEventListener", "removeEventListener", "dispatchEvent", "reportError"],
   ...["setTimeout", "setInterval", "clearTimeout", "clearInterval", "requestAnimationFrame", "cancelAnimationFrame"],
-  ...["Lock", "LockManager", "Atomics", "Worker"],
+  ...["Lock", "LockManager", "Atomics", "Worker", "Notification"],
   ...["BroadcastChannel", "MessageChannel", "MessagePort", "postMessage"],
   ...["caches", "Cache", "CacheStorage", "ServiceWorker", "ServiceWorkerRegistration", "SyncManager"],
   ...["fetch", "Request", "WebSocket", "EventSource"],

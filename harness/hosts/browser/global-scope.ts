@@ -10,6 +10,7 @@ import { createBroadcastChannel } from "./apis/broadcast.ts";
 import { createEventTarget, eventClasses, PageTarget } from "./apis/events.ts";
 import { createFileReader } from "./apis/file-reader.ts";
 import { lockClasses } from "./apis/locks.ts";
+import { createNotification } from "./apis/notifications.ts";
 import { createChannels } from "./apis/ports.ts";
 import { createNavigator } from "./apis/surroundings.ts";
 import { createTimers } from "./apis/timers.ts";
@@ -130,7 +131,7 @@ function commonGlobals(load: PageLoad, node: Runtime, global: PageTarget, missin
     createTimers(load, global),
     createIndexedDb(load),
     createChannels(load),
-    { BroadcastChannel: createBroadcastChannel(load), Atomics: createAtomics(load) },
+    { BroadcastChannel: createBroadcastChannel(load), Atomics: createAtomics(load), Notification: createNotification(load) },
     // Chromium lets only pages and dedicated workers start a worker.
     (load.worker?.kind ?? "dedicated") === "dedicated" ? { Worker: createWorker(load) } : {},
     {

@@ -224,7 +224,7 @@ describe("errors", () => {
   });
 
   it("are the page's own if they only follow a feature test", async () => {
-    const page = `console.log(typeof Notification, "usb" in navigator, "AudioContext" in self, document.body);${"\nself.n++;".repeat(4)}\nundefined.x;`;
+    const page = `console.log(typeof Geolocation, "usb" in navigator, "AudioContext" in self, document.body);${"\nself.n++;".repeat(4)}\nundefined.x;`;
     const { run, lines } = await runPage({ page, scenario: { invariants: [{ never: "uncaught-error" }] } });
     expect(lines("tab")).toEqual(["undefined false false undefined"]);
     expect(run.verdict).toBe("invalid");
@@ -252,8 +252,8 @@ describe("errors", () => {
   });
 
   it("do not come from a polyfill, which neither another tab nor the server sees", async () => {
-    const print = "try { console.log(String(Notification)); } catch (error) { console.log(error.name); }";
-    const page = `if (process.env.HOSTNAME === "tab1") self.Notification = 1;\nsetTimeout(() => { ${print} }, 100);`;
+    const print = "try { console.log(String(Geolocation)); } catch (error) { console.log(error.name); }";
+    const page = `if (process.env.HOSTNAME === "tab1") self.Geolocation = 1;\nsetTimeout(() => { ${print} }, 100);`;
     const { lines } = await runPage({ page, role: { tabs: 2 }, server: `setInterval(() => { ${print} }, 2000);` });
     expect(["tab1", "tab2", "server"].map((node) => lines(node)[0])).toEqual(["1", "undefined", "ReferenceError"]);
   });

@@ -12,7 +12,7 @@ const failing = (test: string): string => `console.log(${test});${"\n".repeat(5)
 
 describe("an API that a page has looked for", () => {
   it("is listed beside a violation, however it was tested", async () => {
-    const page = failing('typeof Notification, "usb" in navigator, "AudioContext" in self, navigator.hid?.x, "ours" in self');
+    const page = failing('typeof Geolocation, "usb" in navigator, "AudioContext" in self, navigator.hid?.x, "ours" in self');
     const { run } = await runPage({ page, scenario: { invariants } });
     const notes = observationNotes(
       run.observations!.map((one) => ({ ...one, class: classOf(one) })),
@@ -20,7 +20,7 @@ describe("an API that a page has looked for", () => {
       false,
     );
     expect(run.verdict).toBe("invalid");
-    expect(groupNotes(notes).listed[0]).toMatch(/^not found: .* Notification, navigator.usb, AudioContext, navigator.hid, which/);
+    expect(groupNotes(notes).listed[0]).toMatch(/^not found: .* Geolocation, navigator.usb, AudioContext, navigator.hid, which/);
   });
 
   it.each(["typeof RTCPeerConnection", '"cookieStore" in self'])("makes a violation inconclusive after %s", async (test) => {
@@ -34,6 +34,13 @@ describe("an API that a page has looked for", () => {
     expect([run.verdict, run.observations?.map(({ code }) => code)]).toEqual(["valid", ["absent-feature"]]);
     const scenario = { invariants, allow: [{ code: "absent-data-api", at: "WebTransport" }] };
     expect((await runPage({ page: failing("typeof WebTransport"), scenario })).run.verdict).toBe("invalid");
+  });
+
+  it("is only listed if a package tries it while it loads", async () => {
+    const files = { "node_modules/lib/index.js": "try { new SharedArrayBuffer(1); } catch {} export const name = 1;" };
+    const { run } = await runPage({ page: 'import { name } from "lib"; console.log(name);', files });
+    expect([run.verdict, run.unknown]).toEqual(["valid", undefined]);
+    expect(run.observations).toMatchObject([{ text: expect.stringContaining("a page looked for SharedArrayBuffer") }]);
   });
 
   it("gives no verdict if the page uses it", async () => {

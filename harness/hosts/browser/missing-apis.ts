@@ -27,7 +27,11 @@ function isJustAfter(error: Error, read: Error): boolean {
 
 function sentenceFor(api: string, line?: string): string {
   const advice = "choose the library's mode that does without it, or give the page a substitute";
-  return `the page needs ${api}${line === undefined ? "" : ` (${line})`}, which the simulated browser does not have; ${advice}`;
+  const lack =
+    api === "SharedArrayBuffer"
+      ? "which a browser has only with cross-origin isolation, and the simulated one never"
+      : "which the simulated browser does not have";
+  return `the page needs ${api}${line === undefined ? "" : ` (${line})`}, ${lack}; ${advice}`;
 }
 
 /** The APIs that store or send data, and that all current browsers have. Without one, a page runs a fallback that none of its users runs. */
@@ -148,7 +152,8 @@ export class MissingApis {
     const api = fullName(owner, name);
     this.reads.delete(api);
     this.reads.set(api, { name, place: new Error(api) });
-    if (!described.has(api)) described.set(api, { name, sentence: sentenceFor(api), continues: true });
+    if (!described.has(api))
+      described.set(api, { name, sentence: sentenceFor(api), continues: true, observeProbe: () => observeTest(api) });
     if (!this.app.dead && noteAbsentRead(this.app, described.get(api)!) !== "use") observeTest(api);
   }
 

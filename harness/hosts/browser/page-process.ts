@@ -4,12 +4,14 @@ import type { Version } from "../../sim/model/rollout.ts";
 import type { TcpStack } from "../machine/network/tcp.ts";
 import type { MachineOptions } from "../machine/options.ts";
 import type { ProcessHost } from "../machine/process.ts";
+import { endRun } from "../nodejs/builtins/refused.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
 import { type NodeMachineOptions, NodeProcess } from "../nodejs/node-process.ts";
 import type { BundledProgram } from "../nodejs/program.ts";
 import type { BrowserRun } from "./browser-run.ts";
 import { runBundle } from "./bundle/run.ts";
 import { describeLoss } from "./disk.ts";
+import { describeThrown } from "./page-errors.ts";
 import { PageLoad } from "./page-load.ts";
 import type { Departure } from "./profile.ts";
 import type { TabEnding } from "./tab.ts";
@@ -125,11 +127,21 @@ export class PageProcess extends NodeProcess {
     slot.load = load;
     load.profile.isDown = false;
     slot.departure = undefined;
-    const window = openWindow(load, node, () => this.leave({ how: "reload" }, true));
+    const window = this.open(node);
     this.window = window;
     load.machine.ctx.noteLife(load.isHidden ? "hidden" : "shown");
     const run = (): unknown => this.runScript(window, version);
     return load.navigation === undefined ? run() : load.navigation.then(run);
+  }
+
+  /** An error here is not the page's. As a crash, it would make the tab load again and again. */
+  private open(node: Runtime): PageWindow {
+    try {
+      return openWindow(this.load, node, () => this.leave({ how: "reload" }, true));
+    } catch (error) {
+      const advice = "unless a page has changed a built-in class, which all tabs share, this is a bug in seedquake";
+      endRun(this.app, `the simulated browser cannot open a window: ${describeThrown(error)}; ${advice}`);
+    }
   }
 
   private runScript(window: PageWindow, version: Version): unknown {

@@ -67,7 +67,7 @@ const lacking: Readonly<Record<string, ReadonlySet<string>>> = {
     MouseEvent MutationObserver MutationRecord NamedNodeMap NavigateEvent Navigation NavigationActivation
     NavigationCurrentEntryChangeEvent NavigationDestination NavigationHistoryEntry NavigationPrecommitController
     NavigationPreloadManager NavigationTransition Navigator NavigatorLogin NavigatorManagedData NavigatorUAData NetworkInformation
-    Node NodeFilter NodeIterator NodeList NodeRange NotRestoredReasonDetails NotRestoredReasons Notification OTPCredential
+    Node NodeFilter NodeIterator NodeList NodeRange NotRestoredReasonDetails NotRestoredReasons OTPCredential
     Observable OfflineAudioCompletionEvent OfflineAudioContext OffscreenCanvas OffscreenCanvasRenderingContext2D OpaqueRange Option
     OrientationSensor Origin OscillatorNode OverconstrainedError PERSISTENT PageRevealEvent PageSwapEvent PannerNode
     PasswordCredential Path2D PaymentAddress PaymentManager PaymentMethodChangeEvent PaymentRequest PaymentRequestUpdateEvent

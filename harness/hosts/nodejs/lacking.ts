@@ -23,6 +23,8 @@ export interface AbsentApi {
   readonly members?: readonly string[];
   /** See `RefusalOptions`. */
   readonly continues?: boolean;
+  /** See `RefusalOptions`. */
+  readonly observeProbe?: () => void;
 }
 
 export type ReadKind = "test" | "use" | "copy";

@@ -11,6 +11,7 @@
 
 import type { Task } from "../../machine/loop.ts";
 import type { PageLoad } from "../page-load.ts";
+import { isCallOn } from "./receivers.ts";
 
 type Callback = (...args: unknown[]) => unknown;
 
@@ -153,8 +154,7 @@ function onlyOn(global: object, functions: Record<string, unknown>): Record<stri
   const checked = ([name, call]: [string, unknown]): [string, unknown] => [
     name,
     function (this: unknown, ...args: unknown[]): unknown {
-      // The built program is not in strict mode, so a plain call has the real global object as its receiver.
-      if (this != null && this !== global && this !== globalThis) throw new TypeError("Illegal invocation");
+      if (!isCallOn(global, this)) throw new TypeError("Illegal invocation");
       return (call as Callback)(...args);
     },
   ];

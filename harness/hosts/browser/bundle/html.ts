@@ -6,13 +6,14 @@
  */
 
 import { readFileSync, realpathSync, statSync } from "node:fs";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import { type DefaultTreeAdapterTypes, parse } from "parse5";
 import { reportPaths } from "../../common/inputs.ts";
 import { decodeText } from "../../common/variables.ts";
 import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts";
 import { isScriptType } from "../dom/limits.ts";
+import { mapBeside } from "./built-maps.ts";
 import { siteOfHtml } from "./site.ts";
 
 export interface HtmlPage {
@@ -73,9 +74,10 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     const path = unescapeUrl(address.pathname);
     // The source of a Vite project leaves the base out.
     const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
-    const found = siteOfHtml(file)
-      .served.flatMap((folder) => names.map((name) => join(folder, name)))
-      .find(isFile);
+    const inSite = siteOfHtml(file).served.flatMap((folder) => names.map((name) => join(folder, name)));
+    // A URL cannot lead above the top of the site, but a server may serve a folder above that of the page.
+    const above = /^(?:\.\/)?\.\.\//.test(src) ? [join(dirname(file), unescapeUrl(src.replace(/[?#].*/, "")))] : [];
+    const found = [...inSite, ...above].find(isFile);
     if (found === undefined && type === "module") {
       const advice =
         'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"';
@@ -86,7 +88,7 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     else if (type === "module") modules.push(found);
     else {
       reportPaths([found]);
-      scripts.push({ text: decodeText(readFileSync(found)), file: found });
+      scripts.push({ text: decodeText(readFileSync(found)), file: found, map: mapBeside(found) });
     }
   }
   const main = modules.find((one) => !one.startsWith(file));

@@ -3,6 +3,7 @@
  *
  * A script *names* a file with `new URL("./a.js", import.meta.url)`, with an import that ends in `?worker`, or with a string such as "/sw.js"
  * for a file of the site. The scripts that it names may name further ones. One that cannot be bundled is an error only if a worker needs it.
+ * A script that needs no bundler is also found during a run, without being named: see `siteScriptAt`.
  */
 
 import { createHash } from "node:crypto";
@@ -65,10 +66,10 @@ export function findNamedScripts(text: string, file: string, root: string, found
   }
 }
 
-/** The text of a file that runs without a bundler. */
-function plainTextOf(file: string): string | undefined {
+/** Undefined if the script cannot run without a bundler. */
+export function packPlainScript(file: string, bytes: Buffer): Extract<PackedWorker, { text: string }> | undefined {
   if (!/\.[cm]?js$/.test(file)) return undefined;
-  const text = decodeText(readFileSync(file));
+  const text = decodeText(bytes);
   // A UMD library mentions `require` too, and tests for it first.
   if (
     /\bimport\s*\(|\bprocess\.env\./.test(text) ||
@@ -77,10 +78,10 @@ function plainTextOf(file: string): string | undefined {
     return undefined;
   try {
     parse(text, { ecmaVersion: "latest" });
-    return text;
   } catch {
     return undefined;
   }
+  return { text, file, map: mapBeside(file), hash: createHash("sha256").update(text).digest("hex").slice(0, 16) };
 }
 
 /** `named`: by the page. `bundle` adds to it what the script names in turn. */
@@ -91,14 +92,14 @@ export async function bundleWorkers(
 ): Promise<Record<string, PackedWorker>> {
   const pack = async (file: string): Promise<PackedWorker> => {
     if (isOfUser(file)) reportPaths([file]);
-    const text = plainTextOf(file);
-    if (text === undefined)
+    const plain = packPlainScript(file, readFileSync(file));
+    if (plain === undefined)
       return bundle(file).catch((error: unknown) => {
         if (error instanceof BundleError) return { error: error.message, hash: "" };
         throw error;
       });
-    findNamedScripts(text, file, root, named);
-    return { text, file, map: mapBeside(file), hash: createHash("sha256").update(text).digest("hex").slice(0, 16) };
+    findNamedScripts(plain.text, file, root, named);
+    return plain;
   };
   const workers: Record<string, PackedWorker> = {};
   // The loop also sees what is added meanwhile.

@@ -5,7 +5,7 @@
  * the page's fault. An error from the library may be a defect of the library: see limits.ts.
  */
 
-import { holderOf, type Library, type Loose } from "./library.ts";
+import { holderOf, intercept, type Library, type Loose } from "./library.ts";
 
 const identifier = String.raw`(?:--|-?[a-z_\0\x80-\uffff])[\w\0\x80-\uffff-]*`;
 const invalidName = new RegExp(String.raw`[#.](?!${identifier})|=(?!\s*(?:""|${identifier}(?:\s+[is])?\s*(?:\]|$)))`, "i");
@@ -63,8 +63,9 @@ function toPosition(value: unknown): string {
 }
 
 const toText = (value: unknown): string => (value === null ? "" : String(value));
+const toOptionalText = (value: unknown): string => toText(value ?? null);
 
-type Conversion = readonly [types: string, members: string, convert: (value: unknown) => string, argumentCount?: number];
+type Conversion = readonly [types: string, members: string, convert: (value: unknown) => unknown, argumentCount?: number];
 
 /** Each member is a method or a setter. Only its first argument is converted, unless the row has a count. */
 const conversions: readonly Conversion[] = [
@@ -74,12 +75,32 @@ const conversions: readonly Conversion[] = [
   ["DOMTokenList", "toggle", toToken],
   ["Document", "createElement", toTagName],
   ["Element", "insertAdjacentElement insertAdjacentHTML insertAdjacentText", toPosition],
-  ["DocumentFragment Element", "textContent", (value) => toText(value ?? null)],
+  ["DocumentFragment Element", "textContent", toOptionalText],
+  ["CharacterData", "nodeValue textContent", toOptionalText],
+  ["CharacterData", "data", toText],
   ["Element", "innerHTML", toText],
   ["HTMLElement", "innerText", toText],
+  ["HTMLTextAreaElement", "value", toText],
+  ["Attr HTMLOutputElement HTMLSelectElement", "value", String],
+  ["HTMLOutputElement HTMLTextAreaElement", "defaultValue", String],
+  ["HTMLAnchorElement HTMLOptionElement HTMLTitleElement", "text", String],
+  ["HTMLOptGroupElement", "label", String],
+  ["HTMLInputElement", "type", String],
+  ["HTMLInputElement", "checked", Boolean],
+  ["Document", "title", String],
+  ["Document Element", "getElementsByClassName", String],
+  ["Element", "insertAdjacentText", String, 2],
+  ["DOMTokenList", "contains", String],
 ];
 
+/** user-event tries this after each key, also in a field for numbers, and catches the error. */
+function checkSelection({ type }: Loose): void {
+  if (!/^(?:text|search|url|tel|password)$/.test(type))
+    throw new DOMException(`The input element's type ('${type}') does not support selection.`, "InvalidStateError");
+}
+
 export function convertArguments({ inner }: Library): void {
+  intercept(inner.HTMLInputElement.prototype, "setSelectionRange", checkSelection);
   // The library's window lacks this class.
   const tokenList = Object.getPrototypeOf(inner.document.createElement("p").classList);
   for (const [types, members, convert, count = 1] of conversions)

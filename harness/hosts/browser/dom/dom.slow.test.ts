@@ -179,3 +179,33 @@ it("marks the result of an import() as a module, which Vue tests for", async () 
   const page = 'console.log((await import("./late.js"))[Symbol.toStringTag]);';
   expect((await runPage(withHtml(page, "", { files: { "late.js": "export default 1;" } }))).lines("tab")).toEqual(["Module"]);
 });
+
+it("runs a script from above the page's folder, with its source map", async () => {
+  const files = {
+    "examples/list/index.html": '<script src="../../dist/lib.js?v=1"></script>',
+    "dist/lib.js": "try { new AudioContext(); } catch {}",
+    "dist/lib.js.map": JSON.stringify({ version: 3, sources: ["../src/lib.ts"], names: [], mappings: "AAMA" }),
+  };
+  const outcome = await outcomeOf({ page: "", role: { page: "./examples/list/index.html" }, files });
+  expect(outcome).toContain("src/lib.ts:7");
+});
+
+it("keeps the denial of notifications over a reload, and in its own profile", async () => {
+  const page = `console.log(Notification.permission);
+    if (process.env.HOSTNAME === "tab2") setTimeout(() => console.log(Notification.permission), 1000);
+    else if (Notification.permission === "default") Notification.requestPermission(() => location.reload());`;
+  const { lines } = await runPage({ page, role: { profiles: 2 } });
+  expect([...lines("tab1"), ...lines("tab2")]).toEqual(["default", "denied", "default", "default"]);
+});
+
+it("still blames a page after a selection in a field for numbers, as user-event tries it", async () => {
+  const page = `try { document.querySelector("input").setSelectionRange(0, 0); } catch {} ${laterError}`;
+  expect(await outcomeOf(withHtml(page, "<input type=number>"))).toContain('"violation":{');
+});
+
+it("gives no verdict if the DOM cannot be opened", async () => {
+  const page = `Object.defineProperty(Object.prototype, "frames", { configurable: true, set() { throw new Error("broken"); } });
+    location.reload();`;
+  const { run } = await runPage(withHtml(page));
+  expect(run.unknown).toContain("the simulated browser cannot open a window: Error: broken");
+});

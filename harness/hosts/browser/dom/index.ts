@@ -97,10 +97,10 @@ export function openDom(load: PageLoad, window: Loose, missing: MissingApis, pag
     setTimeout: (...args: unknown[]) => setTimeout(...args),
     clearTimeout: (id: unknown) => clearTimeout(id),
   });
-  const run = (text: string, file: string): unknown => {
+  const run = (text: string, file: string, map?: string): unknown => {
     const known = new Set(Object.keys(window));
     try {
-      return runPlainScript({ load, global: window }, text, file, "classic");
+      return runPlainScript({ load, global: window }, text, file, "classic", map);
     } finally {
       // Modules see what the script has declared.
       for (const name of Object.keys(window))

@@ -33,7 +33,7 @@ export function parseDocument(
   load: PageLoad,
   { inner, keys }: Library,
   page: PackedDocument,
-  run: (text: string, file: string) => unknown,
+  run: (text: string, file: string, map?: string) => unknown,
 ): void {
   const { document } = inner;
   const withVariables = (html: string): string => html.replace(/%(\w+)%/g, (text, name: string) => load.app.env[name] ?? text);
@@ -47,7 +47,9 @@ export function parseDocument(
       return;
     }
     document[keys.currentScript] = element;
-    load.app.attempt(() => void run(element.hasAttribute("src") ? script.text : withVariables(script.text), script.file));
+    load.app.attempt(
+      () => void run(element.hasAttribute("src") ? script.text : withVariables(script.text), script.file, script.map),
+    );
     document[keys.currentScript] = null;
   }
 

@@ -4,6 +4,7 @@ import { noteRequest } from "../../nodejs/diagnostics/request-lines.ts";
 import { realFetch } from "../../nodejs/fetch/dispatcher.ts";
 import { sizeOfBody } from "../../nodejs/network/body-size.ts";
 import { blobAt } from "../apis/blob-urls.ts";
+import { isCallOn } from "../apis/receivers.ts";
 import { Body, BodyFeed, networkError } from "./body.ts";
 import { type Call, readCall, withSeededBoundary } from "./call.ts";
 import { HttpClient } from "./http-client.ts";
@@ -87,8 +88,7 @@ export function createFetch(
     }
   };
   function fetch(this: unknown, input: unknown, init?: RequestInit): Promise<Response> {
-    // The built program is not in strict mode, so a plain call has the real global object as its receiver.
-    if (this == null || this === global || this === globalThis) return request(input, init);
+    if (isCallOn(global, this)) return request(input, init);
     return Promise.reject(new TypeError("Failed to execute 'fetch' on 'Window': Illegal invocation"));
   }
   const sendBeacon: PageRequests["sendBeacon"] = (url, body = null) => {

@@ -14,6 +14,15 @@ describe("the folder public", () => {
     expect(lines("tab")).toEqual(["data", "worker"]);
   });
 
+  it("has the scripts whose names a service worker computes", async () => {
+    const files = {
+      "public/sw.js": 'const load = (name) => importScripts(new URL(name + ".js", location.href).href); load("./runtime-1a");',
+      "public/runtime-1a.js": 'console.log("imported");',
+    };
+    const { lines, run } = await runPage({ page: 'navigator.serviceWorker.register("/sw.js");', files });
+    expect([run.verdict, ...lines("tab")]).toEqual(["valid", "imported"]);
+  });
+
   it("is named where a worker's script is missing", async () => {
     const { run } = await runPage({ page: 'new Worker("/worker.js");' });
     expect(run.unknown).toContain("a file in the folder public beside page.js");

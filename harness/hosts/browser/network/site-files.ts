@@ -5,12 +5,15 @@
  * URL without a file goes to the network, unless the page has made it from `import.meta.url`.
  */
 
+import { join } from "node:path";
 import { extname } from "node:path/posix";
-import type { AppProcess } from "../../nodejs/app-process.ts";
+import { type AppProcess, outsideProcess } from "../../nodejs/app-process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
+import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
+import { packPlainScript } from "../bundle/workers.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
 import { createResponse } from "./response.ts";
@@ -55,17 +58,34 @@ type Scope = Pick<NetworkScope, "app" | "url">;
 const pathOf = (scope: Scope, url: URL): string | undefined =>
   url.origin === scope.url.origin ? pathOfUrl(url.pathname) : undefined;
 
-/** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
-export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
-  const code = sites.get(scope.app)?.code;
-  if (code === undefined || url.origin !== scope.url.origin) return undefined;
-  for (const path of [pathOfUrl(url.pathname) ?? [], pathsInSite(code.packed, url.pathname)].flat()) {
+function findFile(code: Code, pathname: string): { readonly path: string; readonly bytes: Buffer } | undefined {
+  for (const path of [pathOfUrl(pathname) ?? [], pathsInSite(code.packed, pathname)].flat()) {
     const { entry, document } = code.packed;
     // The entry's path stands for its bundle.
     const bytes = path === entry && document !== undefined ? Buffer.from(document.html) : code.fileAt(path);
-    if (bytes !== undefined) return bytes;
+    if (bytes !== undefined) return { path, bytes };
   }
   return undefined;
+}
+
+/** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
+export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
+  const code = sites.get(scope.app)?.code;
+  return code === undefined || url.origin !== scope.url.origin ? undefined : findFile(code, url.pathname)?.bytes;
+}
+
+const plainScripts = new WeakMap<Buffer, PackedWorker | undefined>();
+
+/**
+ * The script for a worker at this path of a URL: one that was bundled with the page, or any file of the site that needs no bundler. A
+ * worker may compute a name, as Workbox does with `importScripts(name + ".js")`.
+ */
+export function siteScriptAt(code: Code, pathname: string): PackedWorker | undefined {
+  const named = code.packed.workers?.[pathname];
+  const found = named === undefined ? findFile(code, pathname) : undefined;
+  if (found === undefined) return named;
+  const file = found.path.startsWith("/app/") ? join(code.packed.root, found.path.slice("/app/".length)) : found.path;
+  return plainScripts.getOrInsertComputed(found.bytes, (bytes) => outsideProcess(() => packPlainScript(file, bytes)));
 }
 
 /** Whether the URL was made from `import.meta.url`. If so, its file is observed as missing. */

@@ -16,6 +16,7 @@ import { outsideProcess } from "../../nodejs/app-process.ts";
 import { endRun } from "../../nodejs/builtins/refused.ts";
 import { moduleSyntax } from "../../nodejs/modules/translate.ts";
 import { noteSource } from "../../nodejs/places.ts";
+import { acceptReceiver } from "../apis/receivers.ts";
 import { hiddenGlobals } from "../global-names.ts";
 import type { PageLoad } from "../page-load.ts";
 
@@ -101,21 +102,13 @@ export function runPlainScript(
     has: (_, name) =>
       typeof name === "string" &&
       (isOwn(name) || compiled.assigned.has(name) || published.has(name) || name === "global" || hiddenGlobals.includes(name)),
-    // A function that is called by its bare name gets `names` as its receiver, which the functions of the browser refuse.
-    get(_, name) {
-      const value: unknown = Reflect.get(global, name);
-      return typeof value === "function" && checksReceiver.has(name) ? value.bind(global) : value;
-    },
+    get: (_, name) => Reflect.get(global, name),
     set: (_, name, value) => Reflect.set(global, name, value),
   });
+  acceptReceiver(names, global);
   const share: Share = (name, get, set, isVar) => {
     if (isVar && isOwn(name)) set(Reflect.get(global, name));
     Object.defineProperty(global, name, { get, set, configurable: true, enumerable: true });
   };
   return compiled.bind(names, share).call(type === "module" ? undefined : global);
 }
-
-const checksReceiver: ReadonlySet<PropertyKey> = new Set([
-  ...["fetch", "setTimeout", "setInterval", "clearTimeout", "clearInterval"],
-  ...["requestAnimationFrame", "cancelAnimationFrame"],
-]);

@@ -7,6 +7,7 @@ import { Code } from "../../nodejs/modules/code.ts";
 import { blobAt } from "../apis/blob-urls.ts";
 import { runBundle } from "../bundle/run.ts";
 import { publicFolderOf } from "../bundle/urls.ts";
+import { siteScriptAt } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { WorkerScope } from "./load.ts";
 import { runPlainScript } from "./plain-script.ts";
@@ -48,7 +49,7 @@ function lookUp(load: PageLoad, site: Code, url: URL): PackedWorker {
     const text = textOfData(url);
     return { text, file: "data-url.js", hash: createHash("sha256").update(text).digest("hex") };
   }
-  const packed = url.origin === load.url.origin ? site.packed.workers?.[url.pathname] : undefined;
+  const packed = url.origin === load.url.origin ? siteScriptAt(site, url.pathname) : undefined;
   const advice = `write new URL("./worker.js", import.meta.url), or the whole path of a file in ${publicFolderOf(site.packed)}`;
   const name = url.protocol === "blob:" ? "a blob" : url.href;
   return packed ?? endRun(load.app, `a worker needs the script ${name}, which is not among the page's files; ${advice}`);

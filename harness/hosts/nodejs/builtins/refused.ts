@@ -33,6 +33,8 @@ export interface RefusalOptions {
   readonly isNeeded?: boolean;
   /** The run goes on after a use, also if the process serves already, and a probe never explains a failure. */
   readonly continues?: boolean;
+  /** Records a probe, in place of the sentence, whose advice is meant for a use. */
+  readonly observeProbe?: () => void;
 }
 
 /** The sentences of each process's probes, in their order. */
@@ -43,7 +45,8 @@ export function noteRefusal(proc: AppProcess | undefined, sentence: string, opti
   if (proc === undefined || proc.dead) return;
   const isUse = options.isNeeded === true || !isProbe(proc);
   const line = lineNow() ?? proc.origin;
-  notice(isUse ? "unsupported-api" : "absent-feature", sentence, line);
+  if (!isUse && options.observeProbe !== undefined) options.observeProbe();
+  else notice(isUse ? "unsupported-api" : "absent-feature", sentence, line);
   if (isUse && isAllowed(asObservation("unsupported-api", sentence, line))) return;
   if (!isUse) probes.set(proc, [...(probes.get(proc) ?? []), sentence]);
   if (!isUse && options.continues === true) return;

@@ -55,7 +55,10 @@ export interface PackedProgram extends Packed {
 export interface PackedDocument {
   readonly html: string;
   /** Its classic scripts. One that is no file of the project has only its URL. */
-  readonly scripts: readonly ({ readonly text: string; readonly file: string } | { readonly url: string })[];
+  readonly scripts: readonly (
+    | { readonly text: string; readonly file: string; readonly map?: string | undefined }
+    | { readonly url: string }
+  )[];
 }
 
 /** A bundle, a script that needs no bundler, or why the file cannot be bundled. `hash` differs for different code. */

@@ -18,6 +18,13 @@ const calls: Readonly<Record<string, string>> = {
   "((p.textContent = 0), p.textContent)": "0",
   "((p.innerText = 5), p.textContent)": "5",
   "((p.innerHTML = null), p.childNodes.length)": "0",
+  '((p.innerHTML = "<select><option>4<option>5</select>"), (p.firstChild.value = 5), p.firstChild.selectedIndex)': "1",
+  '[5, null, undefined].map((value) => typeof Object.assign(document.createElement("textarea"), { value }).value)':
+    "string,string,string",
+  '[1, undefined].map((checked) => Object.assign(document.createElement("input"), { checked }).checked)': "true,false",
+  '["data", "nodeValue", "textContent"].map((name) => Object.assign(new Text("a"), { [name]: null }).length)': "0,0,0",
+  '(p.insertAdjacentText("beforeend", 0), p.classList.add(5), [p.textContent, p.classList.contains(5)])': "0,true",
+  'Object.assign(document.createElement("input"), { type: "number" }).setSelectionRange(0, 0)': "InvalidStateError",
   "(p.childNodes.forEach((a) => a.remove()), p.children.length)": "1",
   '(Array.from(p.getElementsByTagName("a"), (a) => a.remove()), p.children.length)': "1",
   '[new Text(), document.createComment(""), $("form")].map((node) => node.constructor.name)': "Text,Comment,HTMLFormElement",
@@ -62,7 +69,10 @@ export const domFiles: Readonly<Record<string, string>> = {
       <script>const late = [document.querySelector("p").localName, String(document.getElementById("last"))];</script>
       <script type="module" src="/main.js"></script><hr id="last">
     </body></html>`,
-  "public/classic.js": "let fromFile = fromInline;",
+  "public/classic.js": `let fromFile = fromInline;
+    cancelIdleCallback(requestIdleCallback(() => console.log("cancelled")));
+    console.log("bare", setTimeout === window.setTimeout, fetch === window.fetch);
+    try { ({ requestIdleCallback }).requestIdleCallback(() => {}); } catch (error) { console.log("method", error.name); }`,
   "public/deferred.js": 'console.log("deferred", late.join(), document.readyState, last.localName);',
   "public/data.json": '{ "public": true }',
   "main.js": `const $ = (selector) => document.querySelector(selector);
@@ -121,11 +131,16 @@ export const domFiles: Readonly<Record<string, string>> = {
       location.hash = "top";
       log("hash", (await next(window, "hashchange")).newURL);
       log("animation", (await last.animate({ opacity: 0 }, 20).finished).playState);
+      const note = new Notification(5, { body: 1 });
+      log("notification", Notification.permission, note.title, note.body, note.data === null, (await next(note, "error")).type);
+      log("permission", await Notification.requestPermission((state) => log("callback", state)), Notification.permission);
       log("end");
     });`,
 };
 
 export const domLines: readonly string[] = [
+  "bare true true",
+  "method TypeError",
   "head null head",
   "deferred p,null interactive hr",
   "inline module true",
@@ -151,5 +166,8 @@ export const domLines: readonly string[] = [
   "back /list/2 1 /list/1",
   "hash https://app.test/list/1#top",
   "animation finished",
+  "notification default 5 1 true error",
+  "callback denied",
+  "permission denied denied",
   "end",
 ];

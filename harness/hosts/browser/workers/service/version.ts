@@ -6,6 +6,7 @@
  */
 
 import { hasListener } from "../../apis/events.ts";
+import { siteScriptAt } from "../../network/site-files.ts";
 import { describeThrown } from "../../page-errors.ts";
 import type { PageLoad } from "../../page-load.ts";
 import type { WorkerScope } from "../load.ts";
@@ -86,8 +87,8 @@ export class ServiceVersion {
 
   /** Whether another script has the same code, also in the scripts that this one has imported. */
   isSameAs({ hash, site }: WorkerScript): boolean {
-    const [own, other] = [this.script.site.packed.workers, site.packed.workers];
-    return hash === this.script.hash && [...this.script.imported].every((path) => own?.[path]?.hash === other?.[path]?.hash);
+    const isSame = (path: string): boolean => siteScriptAt(this.script.site, path)?.hash === siteScriptAt(site, path)?.hash;
+    return hash === this.script.hash && [...this.script.imported].every(isSame);
   }
 
   setState(state: WorkerState): void {
