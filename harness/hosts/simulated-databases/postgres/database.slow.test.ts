@@ -72,6 +72,16 @@ describe("several backends", () => {
     expect(db.send("b", "commit")).toBe("b: COMMIT | a: NOTIFY news");
   });
 
+  it("refuse DROP DATABASE at once, unless there is nothing to drop", () => {
+    const db = fresh();
+    expect(db.send("a", "drop database if exists spare")).toBe("a: DROP DATABASE");
+    expect(db.send("a", "create database spare")).toBe("a: CREATE DATABASE");
+    expect(db.send("a", "drop database spare with (force)")).toBe("a: ERROR 0A000");
+    expect(db.statements.at(-1)).toMatchObject({ error: expect.stringContaining("DROP DATABASE is not supported") });
+    expect(db.send("b", "drop database spare")).toBe("b: ERROR 0A000");
+    expect(db.send("a", "drop table card")).toBe("a: DROP TABLE");
+  });
+
   it("serve more connections than were started ahead, and changes of the schema", () => {
     const db = fresh();
     for (let i = 0; i < 15; i++) expect(db.send(`s${i}`, take(1))).toBe(`s${i}: UPDATE 1`);

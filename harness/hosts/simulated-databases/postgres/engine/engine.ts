@@ -8,6 +8,7 @@ import { CannotHostError } from "../../../../sim/contract/violation.ts";
 import { message, startup } from "../../../common/postgres-wire.ts";
 import { type Image, imageOf } from "../../../machine/disk/image.ts";
 import { type DataFiles, dataFolder } from "./data-files.ts";
+import { refuseDropDatabase } from "./drop-database.ts";
 import { lockOn } from "./locks.ts";
 import { Memory } from "./memory.ts";
 import { type Binary, type Exports, filesOfExtension, hasExtension, type Import, instantiate, type Variable } from "./pglite.ts";
@@ -173,6 +174,10 @@ export class Engine {
         BigInt(this.turns.recorded(name, () => this.surroundings.signal(memory.int(call + 24), signal)));
       memory.setInt(this.findBuiltIn(name), binary.pointerTo(send, "ji"));
     }
+    this.set(
+      "object_access_hook",
+      refuseDropDatabase(binary, (text) => this.newText(text)),
+    );
     exports.pgl_setPGliteActive(1);
     exports.pgl_set_use_native_sockets(1);
     this.cold = Memory.detached(this.turns.save());

@@ -44,6 +44,10 @@ interface PgliteFunctions {
   pgl_setPGliteActive(on: number): void;
   pgl_startPGlite(): void;
   CommitTransactionCommand(): void;
+  errcode(code: number): number;
+  errfinish(file: number, line: number, caller: number): void;
+  errmsg_internal(format: number, values: number): number;
+  errstart(level: number, domain: number): number;
   get_rel_name(oid: number): number;
   get_role_oid(name: number, mayBeMissing: number): number;
   OidFunctionCall1Coll(oid: number, collation: number, argument: bigint): bigint;
@@ -72,6 +76,7 @@ export type Variable =
   | "MyLatch"
   | "MyProc"
   | "MyProcPid"
+  | "object_access_hook"
   | "ProcDiePending"
   | "QueryCancelPending"
   | "shmem_startup_hook";
