@@ -6,6 +6,14 @@ import { clockErrorAt } from "../model/clock-errors.ts";
 import { at, boot, type Handlers, ms } from "../testing/world.ts";
 import { NodeClock } from "./clock.ts";
 
+it.each([0, 100, -100])("a stopwatch with a drift of %i ppm has reached a time at its true time, also after weeks", (ppm) => {
+  const clock = new NodeClock();
+  clock.setRate(0, ppm);
+  const weeksUs = Array.from({ length: 1_000 }, (_, i) => 1_419_210_492_000 + i);
+  const isFirstAt = (trueUs: number, us: number): boolean => clock.elapsedUs(trueUs) >= us && clock.elapsedUs(trueUs - 1) < us;
+  expect(weeksUs.filter((us) => !isFirstAt(clock.trueAt(us), us))).toEqual([]);
+});
+
 describe("the total error of the clocks", () => {
   it("adds up jumps, drift and standstill of all nodes, in either direction", () => {
     const cluster = boot({ n1: {}, n2: {} });

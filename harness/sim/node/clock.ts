@@ -11,8 +11,9 @@ export const standsStill = -1_000_000;
 /** A time that no run reaches. */
 const neverUs = 1e15;
 
+/** Only the drift is scaled. After a week, a million times `us` is no longer exact, and a stopwatch that is off by 1 µs never finds its timer due. */
 function progress(us: number, ratePpm: number): number {
-  return Math.floor((us * (1_000_000 + ratePpm)) / 1_000_000);
+  return us + Math.floor((us * ratePpm) / 1_000_000);
 }
 
 export class NodeClock {
@@ -42,7 +43,8 @@ export class NodeClock {
    */
   trueAt(elapsedUs: number): number {
     if (this.ratePpm <= standsStill) return elapsedUs <= this.elapsedThenUs ? this.sinceUs : neverUs;
-    return this.sinceUs + Math.max(0, Math.ceil(((elapsedUs - this.elapsedThenUs) * 1_000_000) / (1_000_000 + this.ratePpm)));
+    const aheadUs = elapsedUs - this.elapsedThenUs;
+    return this.sinceUs + Math.max(0, aheadUs - Math.floor((aheadUs * this.ratePpm) / (1_000_000 + this.ratePpm)));
   }
 
   get skewed(): boolean {
