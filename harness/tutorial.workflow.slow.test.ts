@@ -19,6 +19,6 @@ it("leads from an installed library to a story, a fix and the table of steps", (
   expectShown(guide, "story", story.replace(/^ {4}/gm, ""));
   const summary = story.split("\n").filter((line, index) => index === 0 || / charged \{| is killed/.test(line));
   expectShown("README.md", "workflow", summary.join("\n...\n").replace(/^ {4}/gm, ""));
-  expect(fixed).toMatch(/^✓ as expected +shop +30 runs/m);
+  expect(fixed).toMatch(/^✓ as expected +shop +32 runs/m);
   expectShown(guide, "steps", /^ +runs in which a fault(?:.+\n)+/m.exec(fixed!)![0].replace(/^ {2}/gm, "").trimEnd());
 }, 1_200_000);

@@ -20,6 +20,8 @@ export interface Aim {
   readonly column: string;
   /** The word of the fault of `tolerated` that allows it. */
   readonly fault: string;
+  /** The word of another fault that it needs, and that must be tolerated too. */
+  readonly preparedBy?: string | undefined;
   /** Its faults are named after this, and not after that item of `tolerated`. */
   readonly name?: string | undefined;
   /** Its run submits only one job and has no other aim, so that each further occurrence of a step is a retry. */
@@ -42,7 +44,7 @@ interface Column {
   readonly name: string;
   readonly repeatsLate?: true;
   /** Undefined if it does not apply to the step. */
-  aimAt(step: Step, context: AimContext): Pick<Aim, "fault" | "name" | "hasOneJob" | "generate"> | undefined;
+  aimAt(step: Step, context: AimContext): Pick<Aim, "fault" | "preparedBy" | "name" | "hasOneJob" | "generate"> | undefined;
 }
 
 /** Where a fault strikes, and whom. */
@@ -170,6 +172,23 @@ function killTwice(step: Step, context: AimContext): ReturnType<Column["aimAt"]>
   return { fault: "kill", hasOneJob: true, generate };
 }
 
+/** The stub refuses the step until the worker is killed. By then the worker has handled a refusal, and a retry that it keeps only in memory is lost. */
+function killInBackoff(step: Step, context: AimContext): ReturnType<Column["aimAt"]> {
+  if (step.kind !== "effect" || !mayKill(step, context) || !hasMomentBefore(step)) return undefined;
+  const generate = (chance: Chance): AimedFault[] => {
+    const { moment, target } = atWorker("before", step, chance);
+    const delayUs = 1_000 * chance.between(300, 900);
+    const refused = { response: 503, effect: step.name };
+    const refusal = faultAt("bad-response", step, { moment, target: { nodes: [step.peer!] } }, refused, delayUs)[0]!;
+    const kill = faultAt("kill", step, { moment: { ...moment, delayUs }, target }, { disk: "keep" }, downTimeUs(chance))[0]!;
+    return [
+      { ...refusal, isPreparation: true },
+      { ...kill, endUs: kill.endUs + delayUs },
+    ];
+  };
+  return { fault: "kill", preparedBy: "bad-response", generate };
+}
+
 /** The database stops in an orderly way, before the worker can record the step. */
 function restartDatabase(step: Step, { scenario, databases }: AimContext): ReturnType<Column["aimAt"]> {
   if (databases.length === 0 || (step.kind === "request" && !hasMomentBefore(step))) return undefined;
@@ -202,6 +221,7 @@ const columns: readonly Column[] = [
   { name: "late response", aimAt: (step) => badResponseAt(step, ["late"], 40 * second, 12 * second) },
   { name: restartColumn, aimAt: restartDatabase },
   { name: "kill twice", aimAt: killTwice },
+  { name: "kill in backoff", aimAt: killInBackoff },
 ];
 
 /** A submit often writes twice, as to a table and a queue. This kills the servers that take submits after the first write, and at random times around later submits. */
@@ -231,8 +251,8 @@ export function aimsOf(context: AimContext): Aim[] {
       return aim === undefined ? [] : { ...aim, step: step.name, column, repeatsLate };
     }),
   );
-  const isTolerated = (aim: Aim): boolean =>
-    context.scenario.faults.some(({ fault, isOptional }) => isOptional === true && fault === aim.fault);
+  const tolerated = new Set(context.scenario.faults.flatMap(({ fault, isOptional }) => (isOptional === true ? fault : [])));
+  const isTolerated = ({ fault, preparedBy = fault }: Aim): boolean => tolerated.has(fault) && tolerated.has(preparedBy);
   const all = [...ofSteps, ...killInSubmit(context)].filter(isTolerated);
   const rankOf = (aim: Aim): number => all.filter(({ step }) => step === aim.step).indexOf(aim);
   return all.toSorted((a, b) => rankOf(a) - rankOf(b));

@@ -138,7 +138,7 @@ export class WorkFollower {
     );
     const itemIdOf = (word: string): string => items.find(({ fault }) => fault === word)!.id;
     const faults = withNewIds(
-      generated.map(({ aim, fault }) => ({ id: aim.name ?? itemIdOf(aim.fault), ...fault })),
+      generated.map(({ aim, fault }) => ({ id: aim.name ?? itemIdOf(fault.fault), ...fault })),
       plan.faults,
     );
     const aimed = generated.flatMap(({ aim: { step, column }, isPreparation }, i) =>

@@ -71,7 +71,7 @@ beforeAll(() => void execFileSync("gcc", ["-w", "worker.c", "-o", "worker"], { c
 async function run(header: string): Promise<{ status: number | null; text: string }> {
   const workload = "workload: { jobs: { operations: 3, within: 1s, effects: [charged] } }";
   const faults = "supports: [persistence]\nfaults: [tolerated]";
-  writeFiles(folder, { "a.yaml": `app: ./a.app.js\n${workload}\n${faults}\nruns: 14\nenv: { HEADER: ${header} }` });
+  writeFiles(folder, { "a.yaml": `app: ./a.app.js\n${workload}\n${faults}\nruns: 16\nenv: { HEADER: ${header} }` });
   const { status, out, err } = await type(folder, "run", "a.yaml", "--bail", "--workers", "1", "--shrink", "none");
   return { status, text: `${out} ${err}`.replace(/\s+/g, " ") };
 }
@@ -85,6 +85,6 @@ it("finds a charge without a key, and shows both charges of that job and no othe
 
 it("passes with a key, and strikes the charge with each fault", async () => {
   const { status, text } = await run("Idempotency-Key");
-  expect([status, text]).toEqual([0, expect.stringMatching(/ charged(?: [1-9]){8} /)]);
+  expect([status, text]).toEqual([0, expect.stringMatching(/ charged(?: [1-9]){9} /)]);
   expect(text).not.toContain("never occurred");
 });

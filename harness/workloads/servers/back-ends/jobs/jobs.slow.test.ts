@@ -25,7 +25,7 @@ writeFiles(folder, {
     });`,
   "server.js": `import fs from "node:fs";
     import http from "node:http";
-    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP, POLLERS = 1, LAZY, JITTER = 0, CHORE, RENEWS } = process.env;
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP, POLLERS = 1, LAZY, JITTER = 0, CHORE, RENEWS, VOLATILE } = process.env;
     const wait = (ms) => new Promise((done) => setTimeout(done, ms));
     const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
     const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
@@ -35,6 +35,8 @@ writeFiles(folder, {
         const request = { method, headers, body: JSON.stringify({ order }), signal: AbortSignal.timeout(1000) };
         const { ok, status } = await fetch("https://pay.test/" + path + below, request).catch(() => ({}));
         if (NEW_KEY && status === 409) headers["idempotency-key"] += "x";
+        // The step counts as done, and only this process knows that it must be retried.
+        if (VOLATILE && status === 503) return mark(path + "-" + order), wait(5000).then(() => (fs.rmSync("/data/" + path + "-" + order), step(path, order)));
         if (ok) mark(path + "-" + order);
         else await wait(200);
       }
@@ -126,11 +128,14 @@ it("shrinks to the failing order, which keeps its number, in few runs", async ()
 });
 
 it("passes the correct server, and strikes each step with each fault that applies", async () => {
-  const { status } = await run(effects, tolerated, "runs: 36", 'env: { MAIL: "yes" }');
+  const { status } = await run(effects, tolerated, "runs: 38", 'env: { MAIL: "yes" }');
   const [{ metrics }] = JSON.parse(readFileSync(join(folder, "out/summary.json"), "utf8")).campaigns;
   const rows: { step: string; runs: object }[] = metrics.stepFaults;
   const struck = rows.map(({ step, runs }) => [step, Object.values(runs).filter((count) => count > 0).length]);
-  expect([status, Object.fromEntries(struck)]).toEqual([0, { submit: 1, charged: 8, "PUT /mails/* to provider": 5, shipped: 9 }]);
+  expect([status, Object.fromEntries(struck)]).toEqual([
+    0,
+    { submit: 1, charged: 9, "PUT /mails/* to provider": 5, shipped: 10 },
+  ]);
 });
 
 it("finds a worker that takes a new key while its first request is still running", async () => {
@@ -141,6 +146,16 @@ it("finds a worker that takes a new key while its first request is still running
 it("kills a worker again at its retry, although the idempotency key makes that no new effect", async () => {
   const { text } = await run(effects, tolerated, "runs: 30", 'env: { SLEEP: "10", LEASE: "30000", ATTEMPTS: "2" }');
   expect(text).toMatch(/charged, but never shipped.* is killed.* 30\d{3}\.\d+ ms api is killed.* 1 operation, 2 faults/);
+});
+
+it("kills a worker that keeps the retry of a refused step only in memory", async () => {
+  const { text } = await run(
+    effects.replace("charged, shipped", "charged"),
+    tolerated,
+    "runs: 30",
+    'env: { SLEEP: "10", VOLATILE: "yes" }',
+  );
+  expect(text).toMatch(/accepted, but never charged.* -> 503.* is killed.* 2 faults/);
 });
 
 it("is inconclusive while a step has met no fault, unless that is allowed", async () => {
