@@ -52,6 +52,7 @@ export function judgeExit(exit: Exit, node: Circumstances): ExitVerdict {
   if (crash?.isAccidental === true) return { kind: "violation" };
   if (diskError !== undefined) return legitimate(`after ${diskError}`);
   if (node.isStalled) return legitimate("while its syncs stalled");
+  if (exit.followsLongHold === true) return legitimate("after seedquake had held its polls back for minutes");
   if (node.isRemoved) return legitimate("after it was removed");
   if (crash?.isAssertion === true) return { kind: "violation" };
   // Under faults some peer is nearly always unreachable, so that explains a crash only in the thread that has just noticed it.

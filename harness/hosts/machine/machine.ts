@@ -201,7 +201,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.options.onExit?.(exit, wasTerminating, this);
     this.stop();
     const uptimeMs = this.elapsed() - this.startedMs;
-    const ended = { ...exit, hasListened: process.hasListened, uptimeMs, wasTerminating, isDone: this.isDone };
+    const followsLongHold = process.polls?.followsLongHold;
+    const ended = { ...exit, followsLongHold, hasListened: process.hasListened, uptimeMs, wasTerminating, isDone: this.isDone };
     const next = this.life?.onExit(ended) ?? this.supervisor(ended, this);
     if (next === "failed") return;
     if (wasTerminating) this.reportTerminated();

@@ -38,7 +38,7 @@ export interface Process {
   /** The timers that keep it alive, in ms of the host's `elapsed`. Absent if they are not known. */
   readonly timers?: readonly { readonly scheduledAtMs: number; readonly dueMs: number }[] | undefined;
   /** Absent if its polls cannot be held back. See nodejs/polls.ts. */
-  readonly polls?: { heldUntilMs: number | undefined; readonly hasAny: boolean } | undefined;
+  readonly polls?: { heldUntilMs: number | undefined; readonly hasAny: boolean; readonly followsLongHold: boolean } | undefined;
   /** Set if it stands for several containers. */
   readonly containers?: ContainerGroup;
   /** Set once its program has called `runNode`. */
@@ -149,6 +149,8 @@ export interface Exit {
   /** That call, if it was this very process that made it or if it has not crashed: "fsync failed with EIO". */
   readonly diskError?: string | undefined;
   readonly peerError?: PeerError | undefined;
+  /** Whether one of its timers has just fired minutes late, because seedquake had held it back. See nodejs/polls.ts. */
+  readonly followsLongHold?: boolean | undefined;
 }
 
 /** An error that has ended only a thread, the handler of a request, or a task of a page. */

@@ -19,6 +19,17 @@ it("holds only a delay that was set often, keeps the order, and never shortens o
   expect(delays()).toEqual([0, 20, 5_000, 5_500, 6_000, 600_000]);
 });
 
+it("follows a long hold only for a second, and only if a timer was over a minute late", () => {
+  let nowMs = 0;
+  const polls = new Polls(() => nowMs);
+  const followsAfter = (heldMs: number, laterMs: number): boolean => {
+    polls.onTimer(heldMs);
+    nowMs += laterMs;
+    return polls.followsLongHold;
+  };
+  expect([followsAfter(60_000, 0), followsAfter(60_001, 1_000), followsAfter(0, 1)]).toEqual([false, true, false]);
+});
+
 it("holds a poll with jitter, but no delay of another size", () => {
   const polls = afterSetting(Array.from({ length: 20 }, (_, i) => 1_100 + 7 * i));
   expect([polls.hasAny, polls.delayFor(1_500), polls.delayFor(3_000), polls.hasAny]).toEqual([false, 60_750, 3_000, true]);

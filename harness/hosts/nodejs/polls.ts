@@ -13,6 +13,10 @@
  */
 
 const timesOfPoll = 20;
+/** A program must bear a timer that is this late, as after a pause. A watchdog may end it for a later one. */
+const longHoldMs = 60_000;
+/** A watchdog may first ask its database whether it still has a lease. */
+const reactionMs = 1_000;
 
 export class Polls {
   /** When the current hold ends, in ms of the process's stopwatch. Undefined while there is none. */
@@ -23,6 +27,8 @@ export class Polls {
   private readonly times = new Map<number, number>();
   /** How many different delays were set, by their power of two. */
   private readonly variants = new Map<number, number>();
+  /** When a timer has last fired after a long hold. */
+  private longHoldEndedMs = Number.NEGATIVE_INFINITY;
   private readonly elapsedMs: () => number;
 
   constructor(elapsedMs: () => number) {
@@ -34,6 +40,16 @@ export class Polls {
     if (this.heldUntilMs === undefined || ms === 0 || !this.countAsPoll(ms)) return ms;
     this.hasAny = true;
     return Math.max(ms, Math.ceil(this.heldUntilMs - this.elapsedMs() + ms / 2));
+  }
+
+  /** A timer fires, for which `delayFor` has added `heldMs`. */
+  onTimer(heldMs: number): void {
+    if (heldMs > longHoldMs) this.longHoldEndedMs = this.elapsedMs();
+  }
+
+  /** Whether the process has just seen its event loop stand still for minutes, which no fault of the scenario has caused. */
+  get followsLongHold(): boolean {
+    return this.elapsedMs() - this.longHoldEndedMs <= reactionMs;
   }
 
   private countAsPoll(ms: number): boolean {

@@ -62,6 +62,7 @@ class Timeout {
       ms - earlyByMs(this.proc, ms),
       () => {
         this.task = undefined;
+        this.proc.polls.onTimer(ms - this.ms);
         if (this.repeats) this.set();
         else this.forget();
         this.run();

@@ -25,7 +25,7 @@ writeFiles(folder, {
     });`,
   "server.js": `import fs from "node:fs";
     import http from "node:http";
-    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP, POLLERS = 1, LAZY, JITTER = 0, CHORE, RENEWS, VOLATILE } = process.env;
+    const { SLEEP = 600000, POLL, NO_KEY, DROP, MAIL, LEASE = 0, NEW_KEY, DEAF, ATTEMPTS, NOTE, SWEEP, POLLERS = 1, LAZY, JITTER = 0, CHORE, RENEWS, VOLATILE, WATCHDOG } = process.env;
     const wait = (ms) => new Promise((done) => setTimeout(done, ms));
     const marks = (kind) => fs.readdirSync("/data").map((name) => name.split("-")).filter(([own]) => own === kind);
     const mark = (name) => { fs.writeFileSync("/data/" + name, ""); fs.fsyncSync(fs.openSync("/data", "r")); };
@@ -71,6 +71,9 @@ writeFiles(folder, {
       expired: () => Date.now() - renewedAt > 30000,
     };
     if (RENEWS) setInterval(() => (renewedAt = Date.now()), 10000);
+    let watchedAt = Date.now();
+    const onStall = { throws: () => { throw new Error("stalled"); }, breaks: () => undefined.stalled };
+    if (WATCHDOG) setInterval(() => (Date.now() - watchedAt > 240000 && onStall[WATCHDOG](), (watchedAt = Date.now())), 5000);
     function poll(i) {
       polls++;
       if (!LAZY && Date.now() >= leaseEnd) resume();
@@ -186,6 +189,14 @@ it.each([
     `env: { SLEEP: "10", LEASE: "${lease}", POLL: "${poll}" }`,
   );
   expect([status, text]).toEqual([0, expect.stringMatching(new RegExp(`order \\d+ took ${took}`))]);
+});
+
+it.each([
+  ["throws", 0, /unplanned exit: api died of .*stalled after seedquake had held its polls back/],
+  ["breaks", 1, /api died of TypeError/],
+])("excuses a watchdog that sees slowed polls, but no programming error: it %s", async (watchdog, status, pattern) => {
+  const env = `env: { SLEEP: "10", LEASE: "7200000", POLL: "1000", WATCHDOG: ${watchdog} }`;
+  expect(await run(effects, killAfterCharge, "runs: 1", env)).toEqual({ status, text: expect.stringMatching(pattern) });
 });
 
 it("reaches a lease of days if the poll has jitter", async () => {
