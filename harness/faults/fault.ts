@@ -227,6 +227,8 @@ export interface Fault<Item = unknown, P extends Params = Params> {
    * its undo function only at the heal.
    */
   readonly forFrom?: "begin" | "effect";
+  /** For `forFrom: "effect"`: whether these parameters are an exception, so that the run ends the fault `forUs` after its beginning. */
+  endsAfterFor?(world: FaultTarget, params: P): boolean;
   /** A strict zod object: the fault word itself (the target) and the fault's own options, each with .describe(). No transforms. */
   readonly schema: z.ZodType<Item>;
   /** Checks an item against the cluster (unknown node, reversed range, impossible number). */

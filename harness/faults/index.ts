@@ -78,7 +78,8 @@ export const faults: readonly Fault[] = [
   hide,
   hold,
   jam,
-  alsoOfWorkers(kill, (worker) => {
+  alsoOfWorkers(kill, (worker, onEffect) => {
+    onEffect();
     worker.end("kill");
     return () => {};
   }),
@@ -89,7 +90,7 @@ export const faults: readonly Fault[] = [
   oldDisk,
   operate,
   partition,
-  alsoOfWorkers(pause, (worker) => worker.pause()),
+  alsoOfWorkers(pause, (worker, onEffect) => worker.pause(onEffect)),
   powerCut,
   readError,
   reboot,

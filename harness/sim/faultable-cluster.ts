@@ -195,6 +195,11 @@ export class FaultableCluster implements FaultTarget {
     return this.find(node).terminating !== undefined;
   }
 
+  /** For a machine with `worksDuringPause`: its pauses have made a task wait. */
+  noteHeldBack(node: NodeId): void {
+    this.parts.faultEffects.countAll(this.find(node).pausedBy);
+  }
+
   isPaused(node: NodeId): boolean {
     return this.find(node).paused;
   }

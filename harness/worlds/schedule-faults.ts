@@ -61,13 +61,14 @@ export class FaultSchedule {
 
   /** Whether the fault's `forUs` counts from its effect, and not from its beginning. */
   countsFromEffect(planned: PlannedFault): boolean {
-    return this.faultOf(planned).forFrom === "effect";
+    const fault = this.faultOf(planned);
+    return fault.forFrom === "effect" && fault.endsAfterFor?.(this.cluster, planned.params) !== true;
   }
 
   /** When a fault last began or ended, in µs. Undefined while one is active. A crash ends by itself, and only its node shows when. */
   get calmSinceUs(): number | undefined {
     const isActive = (one: PlannedFault): boolean =>
-      this.active.has(one.id) && this.faultOf(one).ordinary !== true && this.faultOf(one).forFrom !== "effect";
+      this.active.has(one.id) && this.faultOf(one).ordinary !== true && !this.countsFromEffect(one);
     return this.planned.some(isActive) ? undefined : this.lastChangeUs;
   }
 
@@ -110,7 +111,7 @@ export class FaultSchedule {
     this.active.set(id, fault.begin(cluster, id, params, forUs));
     if (fault.lasts === "moment" && fault.traits?.removesNodes !== true) cluster.endPeriod(id);
     if (fault.lasts === "moment") this.active.delete(id);
-    else if (forUs !== undefined && fault.forFrom !== "effect") cluster.at(cluster.nowUs + forUs, () => this.end(planned));
+    else if (forUs !== undefined && !this.countsFromEffect(planned)) cluster.at(cluster.nowUs + forUs, () => this.end(planned));
     return true;
   }
 

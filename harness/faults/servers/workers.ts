@@ -15,15 +15,17 @@ function withWords(cluster: Cluster): Cluster {
   return { ...cluster, selectors: [...cluster.selectors, ...free] };
 }
 
-/** `act` returns what undoes it. */
+/** A fault waits for a worker for as long as it lasts. `act` calls `onEffect` when it has had an effect, and returns what undoes it. */
 export function alsoOfWorkers<Item, P extends Params>(
   fault: Fault<Item, P>,
-  act: (worker: TargetWorker) => () => void,
+  act: (worker: TargetWorker, onEffect: () => void) => () => void,
 ): Fault<Item, P> {
   return {
     ...fault,
     check: (item, cluster) => fault.check(item, withWords(cluster)),
     draw: (item, cluster) => fault.draw(item, withWords(cluster)),
+    // No fault starts a worker again, so a kill has no restart from which its end would follow.
+    endsAfterFor: ({ browsers }, params) => browsers !== undefined && words.includes(String(params["select"])),
     begin(world, id, params, forUs) {
       const { browsers } = world;
       const word = String(params["select"]) as keyof typeof workerTargets;
@@ -34,10 +36,7 @@ export function alsoOfWorkers<Item, P extends Params>(
         if (isOver) return;
         const worker = browsers.latestWorker(workerTargets[word]);
         if (worker === undefined) world.later(lookUs, look);
-        else {
-          world.effect(id);
-          undo = act(worker);
-        }
+        else undo = act(worker, () => world.effect(id));
       };
       look();
       return () => {

@@ -33,7 +33,11 @@ export class BrowserRun implements Browsers {
   constructor(cluster: Cluster, seed: number, profiles: Readonly<Record<string, readonly NodeId[]>>) {
     this.cluster = cluster;
     this.seed = seed;
-    const machines = { wake: (tab: NodeId) => cluster.wake(tab, wakeTimer), isPaused: (tab: NodeId) => cluster.isPaused(tab) };
+    const machines = {
+      wake: (tab: NodeId) => cluster.wake(tab, wakeTimer),
+      isPaused: (tab: NodeId) => cluster.isPaused(tab),
+      noteHeldBack: (tab: NodeId) => cluster.noteHeldBack(tab),
+    };
     for (const [name, nodes] of Object.entries(profiles)) {
       const profile = new Profile(name, nodes, finish(mix(hashText(name), seed)), () => cluster.nowUs, machines);
       for (const slot of profile.slots) this.tabs.set(slot.id, { profile, slot });

@@ -242,7 +242,10 @@ export class PageLoad implements Neighbour {
     if (currentProcess() === this.app) {
       this.emptyInbox();
       this.schedule(posted);
-    } else if (this.inbox.push({ posted, atUs: this.nowUs }) === 1) this.slot.threads.wake();
+      return;
+    }
+    if (this.worker === undefined || this.worker.kind === "dedicated") this.slot.threads.noteWaiting();
+    if (this.inbox.push({ posted, atUs: this.nowUs }) === 1) this.slot.threads.wake();
   }
 
   private schedule({ work, delayMs, source }: Posted): void {

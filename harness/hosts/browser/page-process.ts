@@ -84,7 +84,7 @@ export class PageProcess extends NodeProcess {
   }
 
   override get nextMs(): number | undefined {
-    return this.load.slot.threads.isProcessPaused ? undefined : super.nextMs;
+    return this.load.slot.threads.ignoresPausedTasks ? undefined : super.nextMs;
   }
 
   /** An unloaded page has no state to inspect, although its tab may still finish transactions. */

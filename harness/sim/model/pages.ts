@@ -27,8 +27,8 @@ export const workerTargets = { worker: "dedicated", "shared-worker": "shared", "
 
 export interface TargetWorker {
   end(how: "kill"): void;
-  /** It runs no task until the returned function is called. */
-  pause(): () => void;
+  /** It runs no task until the returned function is called. `onHeldBack` is called when the first task has to wait. */
+  pause(onHeldBack: () => void): () => void;
 }
 
 export interface BrowserStrike {

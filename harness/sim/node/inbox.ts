@@ -57,7 +57,7 @@ export class Inbox {
       calls.handle(node, event);
       return;
     }
-    faultEffects.countAll(node.pausedBy);
+    if (!node.isPausedInPart || node.holdsBack(event)) faultEffects.countAll(node.pausedBy);
     node.waiting.push(event);
     calls.callKernel(node, event);
   }

@@ -239,8 +239,6 @@ export class Lifecycle {
       if (recorder.tracing) recorder.record(node.id, 0, { kind: "pause" });
     }
     node.pausedBy.add(id);
-    // The simulator does not see which tasks of that part have to wait.
-    if (node.isPausedInPart) this.deps.faultEffects.count(id);
     if (node.code!.isSupervised !== true) return;
     this.deps.faultEffects.count(id);
     this.queueOrder(node, { order: "pause", meaning: "pause", by: undefined });

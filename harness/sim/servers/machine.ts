@@ -106,7 +106,7 @@ export interface MachineNode extends Node {
   readonly isSupervised?: boolean;
   /**
    * Whether a pause stops only a part of the machine. Orders and the requests of clients then wait, but it still gets packets and timers, and
-   * must itself keep that part from running. A timer wakes it when the pause is over.
+   * must itself keep that part from running and report what waits with `noteHeldBack`. A timer wakes it when the pause is over.
    */
   readonly worksDuringPause?: boolean;
   /** With `isSupervised`: whether that container runs. */

@@ -43,7 +43,7 @@ export function openWorkerScope(load: WorkerLoad, node: Runtime, options: Worker
         );
       for (const given of urls) {
         const url = new URL(String(given), load.url);
-        if (options.isInstalled?.() === true && !options.script.imported.has(url.pathname))
+        if (options.isInstalled?.() === true && !options.script.imported.has(url.href))
           throw new DOMException(
             `Failed to execute 'importScripts' on 'WorkerGlobalScope': The script at '${url.href}' failed to load. A service worker cannot import a new script after it has been installed.`,
             "NetworkError",

@@ -22,7 +22,7 @@ export interface WorkerScript {
   readonly hash: string;
   /** The page that has named the script, in the version that it had. Its workers and files are those of the script. */
   readonly site: Code;
-  /** The paths of the scripts that it has imported so far. */
+  /** The URLs of the scripts that it has imported so far. */
   readonly imported: Set<string>;
   /** Call it in the worker. */
   load(load: PageLoad): Run | Promise<Run>;
@@ -74,6 +74,6 @@ export function findScript(from: PageLoad, url: URL): WorkerScript {
 
 /** One argument of `importScripts`. */
 export function importScript(scope: WorkerScope, { site, imported }: WorkerScript, url: URL): void {
-  imported.add(url.pathname);
+  imported.add(url.href);
   runnerOf(lookUp(scope.load, site, url), scope.load)(scope, "classic");
 }

@@ -53,6 +53,8 @@ export class WorkerThread implements Resident, WorkerIdentity {
   isAlive = true;
   private readonly profile: Profile;
   private pauses = 0;
+  /** For each pause that has not held back a task yet: its `onHeldBack`. */
+  private readonly withoutEffect = new Set<() => void>();
   private process: ResidentProcess | undefined;
   /** What has been posted before its script has run. Undefined afterwards. */
   private early: (() => void)[] | undefined = [];
@@ -70,19 +72,23 @@ export class WorkerThread implements Resident, WorkerIdentity {
   }
 
   get nextMs(): number | undefined {
-    return this.pauses > 0 ? undefined : this.process?.nextMs;
+    return this.pauses > 0 && this.withoutEffect.size === 0 ? undefined : this.process?.nextMs;
   }
 
   get activeAtUs(): number | undefined {
     return this.process?.load.activeAtUs;
   }
 
-  pause(): () => void {
+  pause(onHeldBack: () => void): () => void {
     const { threads } = this.slot;
     const note = (text: string): void =>
       threads.defer(() => this.isAlive && this.process?.load.state("worker-pause", () => ({ text })));
     if (this.pauses++ === 0) note("is paused");
-    return () => --this.pauses === 0 && note("continues");
+    this.withoutEffect.add(onHeldBack);
+    return () => {
+      this.withoutEffect.delete(onHeldBack);
+      if (--this.pauses === 0) note("continues");
+    };
   }
 
   /** Runs `work` as a task of the worker, after its script and after all that was posted before. It is dropped if the worker ends first. */
@@ -126,6 +132,11 @@ export class WorkerThread implements Resident, WorkerIdentity {
   }
 
   runDue(): boolean {
-    return this.pauses === 0 && this.process?.runDue() === true;
+    if (this.pauses === 0) return this.process?.runDue() === true;
+    if (this.slot.threads.isDue(this.nextMs)) {
+      for (const onHeldBack of this.withoutEffect) onHeldBack();
+      this.withoutEffect.clear();
+    }
+    return false;
   }
 }

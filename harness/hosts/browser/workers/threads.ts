@@ -6,6 +6,8 @@
  *
  * Shared and service workers belong to the profile. Once a machine has run one, a pause of its tab no longer halts the machine. It stops only
  * the page and the dedicated workers: their tasks do not run, and what their sockets report is *held* until the pause is over.
+ *
+ * Such a pause has had an effect only if something has had to wait. So the machine still wakes for the first of their tasks, to report that.
  */
 
 import type { NodeId } from "../../../protocol.ts";
@@ -41,7 +43,12 @@ export interface TabMachines {
   /** Makes one look for new tasks. */
   wake(tab: NodeId): void;
   isPaused(tab: NodeId): boolean;
+  /** Its pause has had an effect. */
+  noteHeldBack(tab: NodeId): void;
 }
+
+/** The resolution of a machine's timers, in ms. */
+const tickMs = 0.001;
 
 export class TabThreads implements Threads {
   /** Undefined while it has no power. */
@@ -53,6 +60,8 @@ export class TabThreads implements Threads {
   mustYield = false;
   lastSerial = 0;
   worksDuringPause = false;
+  /** Whether a task of the page or of a dedicated worker has become due in this pause. */
+  private hasOverdueTask = false;
   private readonly id: NodeId;
   private readonly tabs: TabMachines;
   private readonly deferred: (() => void)[] = [];
@@ -72,9 +81,15 @@ export class TabThreads implements Threads {
     return this.held.length > 0 || this.isProcessPaused;
   }
 
+  /** Whether the machine need not wake for the tasks of the page and of the dedicated workers. */
+  get ignoresPausedTasks(): boolean {
+    return this.hasOverdueTask && this.isProcessPaused;
+  }
+
   get nextMs(): number | undefined {
     let next = this.deferred.length > 0 ? this.machine?.elapsed() : undefined;
-    for (const { nextMs } of this.awake) if (nextMs !== undefined && (next === undefined || nextMs < next)) next = nextMs;
+    for (const { nextMs } of this.hasOverdueTask ? this.awake : this.residents)
+      if (nextMs !== undefined && (next === undefined || nextMs < next)) next = nextMs;
     return next;
   }
 
@@ -91,6 +106,17 @@ export class TabThreads implements Threads {
   /** Does `work` in a handler of the machine when the pause is over. */
   hold(work: () => void): void {
     this.held.push(work);
+    this.noteWaiting();
+  }
+
+  /** Something has arrived for the page or for a dedicated worker. */
+  noteWaiting(): void {
+    if (this.isProcessPaused) this.tabs.noteHeldBack(this.id);
+  }
+
+  /** `atMs`: a time of the machine's stopwatch. */
+  isDue(atMs: number | undefined): boolean {
+    return atMs !== undefined && atMs <= this.machine!.elapsed() + tickMs;
   }
 
   /** Makes the machine look for new tasks. It does so anyway after each task of its own. */
@@ -104,6 +130,8 @@ export class TabThreads implements Threads {
   }
 
   runDue(page: Process | undefined): boolean {
+    if (this.isProcessPaused) this.watchPausedTasks(page);
+    else this.hasOverdueTask = false;
     if (this.held.length > 0 && !this.isProcessPaused) for (const work of this.held.splice(0)) work();
     if (this.residents.size === 0 && this.deferred.length === 0) return this.runPage(page);
     for (const work of this.deferred.splice(0)) work();
@@ -120,6 +148,13 @@ export class TabThreads implements Threads {
     this.held.length = 0;
     this.mustYield = false;
     for (const resident of [...this.residents]) resident.end("power-cut");
+  }
+
+  private watchPausedTasks(page: Process | undefined): void {
+    if (this.hasOverdueTask) return;
+    const paused = [page, ...[...this.residents].filter(({ kind }) => kind === "dedicated")];
+    this.hasOverdueTask = paused.some((one) => this.isDue(one?.nextMs));
+    if (this.hasOverdueTask) this.noteWaiting();
   }
 
   private runPage(page: Process | undefined): boolean {

@@ -120,6 +120,52 @@ test.each([
   expect(run.verdict).toBe("valid");
 });
 
+test.each([
+  ["tab", "nothing", false, "", "setInterval(() => {}, 100);"],
+  ["tab", "a timer after its end", false, "setTimeout(() => {}, 1500);", ""],
+  ["tab", "a timer", true, "setTimeout(() => {}, 700);", ""],
+  ["tab", "a dedicated worker", true, 'new Worker("/own.js");', ""],
+  [
+    "tab",
+    "a message",
+    true,
+    "port.onmessage = () => {};",
+    "onconnect = ({ ports }) => setTimeout(() => ports[0].postMessage(0), 700);",
+  ],
+  ["tab", "a response", true, 'fetch("http://server:3000/");', ""],
+  ["shared-worker", "nothing", false, "setInterval(() => {}, 100);", "setTimeout(() => {}, 1500);"],
+  [
+    "shared-worker",
+    "a message",
+    true,
+    "setTimeout(() => port.postMessage(0), 700);",
+    "onconnect = ({ ports }) => ports[0].start();",
+  ],
+])("a pause of %s with %s to hold back has an effect: %s", async (pause, _, hasEffect, page, shared) => {
+  const { run } = await runPage({
+    page: `const { port } = new SharedWorker("/other.js"); ${page}`,
+    files: { "public/other.js": shared, "public/own.js": "setTimeout(() => {}, 700);" },
+    server: slowServer,
+    faults: [{ pause, at: "500ms", for: "800ms" }],
+  });
+  expect(Object.values(run.effects).some((count) => count > 0)).toBe(hasEffect);
+});
+
+test.each([
+  ["100ms", ["starts"], 300],
+  ["1s", ["starts", "is killed"], 1_200],
+])("a kill for %s waits only that long for a worker", async (lasts, facts, endMs) => {
+  const result = await runPage({
+    page: 'setTimeout(() => navigator.serviceWorker.register("/sw.js"), 500);',
+    files: { "public/sw.js": "" },
+    faults: [{ kill: "service-worker", at: "200ms", for: lasts }],
+  });
+  const lives = factsOf(result).flatMap((text) => /starts|is killed/.exec(text) ?? []);
+  expect(lives.slice(0, 2)).toEqual(facts);
+  const end = result.run.trace.find((record) => record.kind === "fault" && record.fault === "kill" && record.phase === "end");
+  expect(end?.atUs).toBe(endMs * 1_000);
+});
+
 test("a reload of a paused tab waits for the end of the pause, although its shared worker runs", async () => {
   const { timed } = await runPage({
     page: 'new SharedWorker("/other.js"); onpagehide = () => console.log("leaves");',

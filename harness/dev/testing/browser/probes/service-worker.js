@@ -19,6 +19,7 @@ let navigation;
 
 addEventListener("error", (event) => event.preventDefault());
 if (query.has("throw")) throw new Error("on purpose");
+if (query.has("fresh-import")) importScripts(`/imported.js?${crypto.randomUUID()}`);
 
 const behaviours = {
   reject: (event) => event.waitUntil(Promise.reject(new Error("on purpose"))),
@@ -103,6 +104,7 @@ const commands = {
   release: () => release(),
   "late-wait": (event) => wait(20).then(() => event.waitUntil(wait(1))),
   import: () => importScripts("/imported.js"),
+  "import-with-query": () => importScripts("/imported.js?other"),
   origin: ({ source, origin }) => source.postMessage(0, origin),
   globals: () => [typeof FileReaderSync, "ononline" in self],
   unregister: () => registration.unregister(),

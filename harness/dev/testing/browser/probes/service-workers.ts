@@ -56,6 +56,16 @@ const lifeCycle = [
       ["a", `return ask((await container.ready).active, "import")`],
     ),
   ),
+  probe("importScripts of a known file with another query", [
+    "a",
+    `await install("install=import"); return ask((await container.ready).active, "import-with-query")`,
+  ]),
+  probe(
+    "a script that imports another URL at each start",
+    ["a", `await install("fresh-import&activate=claim"); await until(() => container.controller); return get("count")`],
+    ["a", "kill service worker"],
+    ["a", `return get("count")`],
+  ),
   probe("its globals, and a target origin in a message", [
     "a",
     `await install(); const { active } = await container.ready; return [await ask(active, "globals"), await ask(active, "origin")]`,

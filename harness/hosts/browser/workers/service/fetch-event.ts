@@ -16,7 +16,7 @@ import { fetchOf } from "./globals.ts";
 import type { Client } from "./origin.ts";
 import type { ServiceVersion } from "./version.ts";
 
-/** "network": no listener has called `respondWith`. */
+/** "network": no listener has called `respondWith`, or the worker could not start. */
 type Result = { readonly head: ResponseHead; readonly body: Body | undefined } | "network" | "error" | "interrupted";
 
 const maxRedirects = 20;
@@ -71,7 +71,10 @@ class Attempt {
         });
       },
       afterDispatch: (scope, event) => void this.respond(scope, event).then(settleHandled),
-      onEnd: (outcome) => outcome === "interrupted" && this.settle("interrupted"),
+      onEnd: (outcome) => {
+        if (outcome === "interrupted") this.settle("interrupted");
+        if (outcome === "failed-start") this.settle("network");
+      },
     });
   }
 

@@ -15,7 +15,8 @@ import { WorkerThread } from "../thread.ts";
 import { dispatchExtendable, type Rejection } from "./events.ts";
 
 export type WorkerState = "parsed" | "installing" | "installed" | "activating" | "activated" | "redundant";
-export type Outcome = "fulfilled" | "rejected" | "interrupted";
+/** "failed-start": the script has thrown, so the event was not fired. */
+export type Outcome = "fulfilled" | "rejected" | "interrupted" | "failed-start";
 
 export interface ScriptChoice {
   readonly url: URL;
@@ -88,7 +89,7 @@ export class ServiceVersion {
   /** Whether another script has the same code, also in the scripts that this one has imported. */
   isSameAs({ hash, site }: WorkerScript): boolean {
     const isSame = (path: string): boolean => siteScriptAt(this.script.site, path)?.hash === siteScriptAt(site, path)?.hash;
-    return hash === this.script.hash && [...this.script.imported].every(isSame);
+    return hash === this.script.hash && [...this.script.imported].every((url) => isSame(new URL(url).pathname));
   }
 
   setState(state: WorkerState): void {
@@ -190,10 +191,10 @@ export class ServiceVersion {
       isInstalled: () => this.state !== "parsed" && this.state !== "installing",
       onEvaluated: (failure) => failure && thread.end("failure"),
     });
-    thread.onEnd.push(() => {
+    thread.onEnd.push((how) => {
       this.thread = undefined;
       this.streams = 0;
-      for (const end of [...this.events]) end("interrupted");
+      for (const end of [...this.events]) end(how === "failure" ? "failed-start" : "interrupted");
     });
     this.thread = thread;
     return thread;
