@@ -35,13 +35,13 @@ it("shows the story of its planted bug", () => {
   const story = /^[\s\S]*? ms +keeps-edits is violated\n/m.exec(out.slice(startOfStory(out, "keeps-edits")))![0];
   const [headline, ...steps] = story.replace(/^ {4}/gm, "").split(/^(?= *\d+\.\d{3} ms {2})/m);
   const [, item] = /^lost: tab\d added (\w+)/.exec(headline!)!;
-  const last = steps.findLastIndex((step) => step.includes(item!));
-  const kill = steps.findIndex((step, i) => i > last && step.includes("is killed"));
+  const deletion = steps.findLastIndex((step) => step.includes(" deletes ") && step.includes(item!));
+  const kill = steps.findIndex((step, i) => i > deletion && step.includes("is killed"));
   const isShown = (i: number): boolean => steps[i]!.includes(item!) || i === kill || i >= steps.length - 2;
   const excerpt = steps.map((step, i) => (isShown(i) ? step : i === 0 || isShown(i - 1) ? "...\n" : "")).join("");
   // The guide explains this very story.
   expect(oneLine(excerpt)).toMatch(
-    / puts \/outbox.* -> ok .* deletes \/outbox[^.]*\.{3} [^.]*\.js:\d+\) [\d.]+ ms \D*\d\D* is killed/,
+    / puts \/outbox.* deletes \/outbox[^.]*\.{3} [^.]*\.js:\d+\) [\d.]+ ms \D*\d\D* is killed .* add \w+ at tab\d -> ok /,
   );
   expectShown(guide, "story", `${headline}${excerpt}`.trimEnd());
 }, 600_000);
