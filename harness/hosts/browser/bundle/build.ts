@@ -94,11 +94,10 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   if (html !== undefined) await checkConstants(dirname(html.file), program.sources[program.entry]!.code);
   for (const script of html?.document.scripts ?? [])
     if ("text" in script) findNamedScripts(script.text, script.file, root, named);
-  // A build names its chunks in strings, to preload them.
-  if (html !== undefined)
-    for (const [url, file] of named) if (inputs.has(file) && url !== urlOfFile(file, root)) named.delete(url);
+  // A build names its chunks in strings: the page to preload them, and a service worker to cache them.
+  const isChunk = (url: string, file: string): boolean => html !== undefined && inputs.has(file) && url !== urlOfFile(file, root);
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
-  const workers = await bundleWorkers(named, options.root, async (file) => {
+  const workers = await bundleWorkers(named, options.root, isChunk, async (file) => {
     const { program, hash } = await bundleOne(file, ofWorker, named);
     return { program, hash };
   });

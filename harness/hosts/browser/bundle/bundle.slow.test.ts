@@ -1,5 +1,11 @@
-import { expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { writeFiles } from "../../nodejs/testing/project.ts";
 import { runPage } from "../testing/pages.ts";
+import { bundleScript } from "./build.ts";
+import { readHtmlPage } from "./html.ts";
 
 const linesOf = async (page: string, files: Record<string, string> = {}, role: object = {}): Promise<string[]> =>
   (await runPage({ page, files, role, forMs: 100 })).lines("tab");
@@ -147,4 +153,18 @@ it.each([
   ["import.meta.glob(name);", /page\.js: .*expected literals as arguments, found import\.meta\.glob\(name\)/],
 ])("refuses %s", async (page, message) => {
   await expect(linesOf(page, { "a.js": "export const a = 1;" })).rejects.toThrow(message);
+});
+
+it("does not bundle the chunks that a service worker lists for its cache as workers", async () => {
+  const root = mkdtempSync(join(tmpdir(), "seedquake-chunks-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  writeFiles(root, {
+    "index.html": '<script type="module" src="/main.js"></script>',
+    "main.js": 'navigator.serviceWorker.register("/sw.js"); import("./late.js");',
+    "late.js": "export default 1;",
+    "sw.js": 'importScripts(); self.cached = ["main.js", "late.js"];',
+  });
+  const html = readHtmlPage([join(root, "index.html")], "https://app.test/");
+  const { text } = await bundleScript(html.file, { root, from: root, html, replace: {}, globals: [], mode: "production" });
+  expect(Object.keys(JSON.parse(text).workers)).toEqual(["/sw.js"]);
 });

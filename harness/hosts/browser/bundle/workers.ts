@@ -38,8 +38,8 @@ const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false
 /** The path of the URL of a module or of a file beside it. */
 export const urlOfFile = (file: string, root: string): string => urlPathOf(toSimulatedPath(file, root));
 
-/** Adds the scripts that the text of `file` names. */
-export function findNamedScripts(text: string, file: string, root: string, found: NamedScripts): void {
+/** Adds the scripts that the text of `file` names. `isOfSite`: it is served from the site's folders, so its relative URLs lead there. */
+export function findNamedScripts(text: string, file: string, root: string, found: NamedScripts, isOfSite = false): void {
   const add = (url: string, candidates: readonly string[]): void => {
     const script = candidates.find(isFile);
     if (script !== undefined) found.set(url, realpathSync.native(script));
@@ -62,7 +62,7 @@ export function findNamedScripts(text: string, file: string, root: string, found
   if (!isOfUser(file) && !imports) return;
   for (const [, , name] of text.matchAll(anyString)) {
     addOfSite(name!);
-    if (imports && !name!.startsWith("/")) addBeside(name!);
+    if (imports && !isOfSite && !name!.startsWith("/")) addBeside(name!);
   }
 }
 
@@ -84,13 +84,14 @@ export function packPlainScript(file: string, bytes: Buffer): Extract<PackedWork
   return { text, file, map: mapBeside(file), hash: createHash("sha256").update(text).digest("hex").slice(0, 16) };
 }
 
-/** `named`: by the page. `bundle` adds to it what the script names in turn. */
+/** `named`: by the page. `bundle` adds to it what the script names in turn. `isChunk`: whether it is only a part of the page. */
 export async function bundleWorkers(
   named: NamedScripts,
   root: string,
+  isChunk: (url: string, file: string) => boolean,
   bundle: (file: string) => Promise<{ readonly program: PackedProgram; readonly hash: string }>,
 ): Promise<Record<string, PackedWorker>> {
-  const pack = async (file: string): Promise<PackedWorker> => {
+  const pack = async (url: string, file: string): Promise<PackedWorker> => {
     if (isOfUser(file)) reportPaths([file]);
     const plain = packPlainScript(file, readFileSync(file));
     if (plain === undefined)
@@ -98,11 +99,11 @@ export async function bundleWorkers(
         if (error instanceof BundleError) return { error: error.message, hash: "" };
         throw error;
       });
-    findNamedScripts(plain.text, file, root, named);
+    findNamedScripts(plain.text, file, root, named, url !== urlOfFile(file, root));
     return plain;
   };
   const workers: Record<string, PackedWorker> = {};
   // The loop also sees what is added meanwhile.
-  for (const [url, file] of named) workers[url] = await pack(file);
+  for (const [url, file] of named) if (!isChunk(url, file)) workers[url] = await pack(url, file);
   return Object.fromEntries(Object.entries(workers).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
