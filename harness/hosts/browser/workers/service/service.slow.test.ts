@@ -57,9 +57,9 @@ test("timers do not keep a worker running, and waitUntil does for five minutes",
 });
 
 /** Both versions have the same page and the same script, which imports a file that differs. */
-function upgrade(onInstall: string, faults: object[]) {
+function upgrade(onInstall: string, faults: object[], name = '"version.js"') {
   const page = `${register} setInterval(async () => console.log(await (await fetch("/version")).text()), 1000);`;
-  const worker = `importScripts("version.js"); oninstall = () => { ${onInstall} }; onactivate = () => clients.claim();
+  const worker = `importScripts(${name}); oninstall = () => { ${onInstall} }; onactivate = () => clients.claim();
     onfetch = (event) => event.respondWith(new Response(version));`;
   const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { tab: { page: "./page.js", tabs: 2 } }, operate: () => 0 });`;
@@ -79,6 +79,11 @@ test("in an upgrade, the old worker serves the new pages until all have closed",
   expect(seen.filter(([ms]) => Number(ms) < 15_000).length).toBeGreaterThan(10);
   for (const [ms, version] of seen) expect(version, ms).toBe(Number(ms) < 15_000 ? "old" : "new");
   expect(seen.at(-1)![1]).toBe("new");
+});
+
+test("an upgrade notices a change in a script whose name is computed", async () => {
+  const { lines } = await upgrade("skipWaiting();", [], '"version" + ".js"');
+  expect([lines("tab1")[0], lines("tab1").at(-1)]).toEqual(["old", "new"]);
 });
 
 test("with skipWaiting, the new worker takes over", async () => {
