@@ -16,7 +16,8 @@ import { isMainThread, threadId } from "node:worker_threads";
 
 const bundle = join(__dirname, "seedquake.js");
 /** Compiled code fits only the version and the flags of V8 that made it. */
-const cacheFile = `${bundle}.${cachedDataVersionTag().toString(16)}-${isMainThread ? "main" : "worker"}.compiled`;
+const versionTag = cachedDataVersionTag();
+const cacheFile = `${bundle}.${versionTag.toString(16)}-${isMainThread ? "main" : "worker"}.compiled`;
 /** The code has the bundle's path in it, which stack traces would show after the package was moved or copied. */
 const place = Buffer.from(bundle).toString("base64");
 
@@ -90,6 +91,8 @@ function addToCache(script: Script, use: string, uses: string[]): void {
   const loadedAt = process.uptime();
   const save = (name: string): void => {
     if (uses.includes(use) || uses.includes(name)) return;
+    // After a change of V8's flags, the next start would reject the code.
+    if (cachedDataVersionTag() !== versionTag) return;
     const isFresh = process.uptime() - loadedAt < freshSeconds;
     // Late code is better than none, but must not replace what others have saved.
     if (!isFresh && uses.length > 0) return;

@@ -29,6 +29,22 @@ it("copies plain data as structuredClone does", () => {
   for (const part of [() => {}, Symbol(), new Proxy({}, {})]) expect(() => clone({ part })).toThrow("could not be cloned");
 });
 
+it("copies bytes with their whole buffer, as structuredClone does", () => {
+  const whole = new Uint8Array([1, 2, 3, 4]);
+  const describe = (view: Uint8Array) => [view.constructor, view.byteOffset, [...view], [...new Uint8Array(view.buffer)]];
+  for (const view of [whole, whole.subarray(1, 3), Buffer.from(whole.buffer, 2), new Uint8Array(0)]) {
+    const [copy] = clone([view]) as Uint8Array[];
+    expect(describe(copy!)).toEqual(describe(structuredClone(view)));
+    expect(copy!.buffer).not.toBe(view.buffer);
+  }
+  const [one, other] = clone([whole, whole.subarray(1)]) as Uint8Array[];
+  expect(one!.buffer).toBe(other!.buffer);
+  const growing = new Uint8Array(new ArrayBuffer(2, { maxByteLength: 4 }));
+  expect((clone(growing) as typeof growing).buffer.resizable).toBe(true);
+  whole.buffer.transfer();
+  expect(() => clone(whole)).toThrow(expect.objectContaining({ name: "DataCloneError" }));
+});
+
 it("refuses the objects of the platform that a browser refuses, also inside others", () => {
   for (const part of [new URL("http://a/"), new Headers(), new AbortController().signal, new Event("x")])
     for (const value of [part, { list: [part] }, new Map([[1, part]])])

@@ -68,14 +68,14 @@ function refusePlatformObjects(value: unknown, seen: Set<unknown>): void {
 
 const notPlain = Symbol("not plain");
 
-/** Most values are trees of plain objects and arrays, which this copies faster. It runs no code of the page, so it can give up at any point. */
+/** Most values are trees of plain objects, arrays and bytes, which this copies faster. It runs no code of the page, so it can give up at any point. */
 function copyPlain(value: unknown, seen: Set<unknown>): unknown {
   if (typeof value === "function" || typeof value === "symbol") return notPlain;
   if (typeof value !== "object" || value === null) return value;
   if (seen.has(value) || types.isProxy(value)) return notPlain;
   seen.add(value);
   const isArray = Array.isArray(value);
-  if (!isArray && Object.getPrototypeOf(value) !== Object.prototype) return notPlain;
+  if (!isArray && Object.getPrototypeOf(value) !== Object.prototype) return copyBytes(value, seen);
   const copy = (isArray ? [] : {}) as Record<string, unknown>;
   for (const key of Object.keys(value)) {
     const property = Object.getOwnPropertyDescriptor(value, key)!;
@@ -86,4 +86,17 @@ function copyPlain(value: unknown, seen: Set<unknown>): unknown {
   }
   if (isArray) copy["length"] = value.length;
   return copy;
+}
+
+const typedArrays = Object.getPrototypeOf(Uint8Array.prototype) as Uint8Array;
+
+/** A clone of a view has a copy of the whole buffer. The getters are those of the language, since a page can shadow them. */
+function copyBytes(value: object, seen: Set<unknown>): unknown {
+  if (!types.isUint8Array(value)) return notPlain;
+  const [buffer, length] = [Reflect.get(typedArrays, "buffer", value), Reflect.get(typedArrays, "length", value)];
+  // A view of a detached buffer is empty too.
+  if (length === 0 || seen.has(buffer) || !types.isArrayBuffer(buffer)) return notPlain;
+  if (Reflect.get(ArrayBuffer.prototype, "resizable", buffer)) return notPlain;
+  seen.add(buffer);
+  return new Uint8Array(new Uint8Array(new Uint8Array(buffer)).buffer, Reflect.get(typedArrays, "byteOffset", value), length);
 }

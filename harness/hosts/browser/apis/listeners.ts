@@ -3,6 +3,8 @@
  * runs no microtasks between listeners, and differs between versions.
  */
 
+import { hiddenField } from "../hidden-field.ts";
+
 interface Listener {
   readonly type: string;
   callback: unknown;
@@ -91,7 +93,7 @@ interface Dispatch {
   stops: "targets" | "listeners" | undefined;
 }
 
-const dispatches = new WeakMap<Event, Dispatch>();
+const dispatches = hiddenField<Dispatch>();
 
 function attribute(read: (dispatch: Dispatch) => unknown): PropertyDescriptor {
   function get(this: Event): unknown {
@@ -129,6 +131,20 @@ const members: PropertyDescriptorMap = {
   }),
 };
 
+/**
+ * The class of the browser's most frequent events, which a page takes for `type` itself. Its prototype has the members that `propagate`
+ * would define on each event, which costs more than the rest of a dispatch. A page must not see such an event before its dispatch.
+ */
+export function firedClass<Type extends new (type: string, init?: never) => Event>(type: Type): Type {
+  const base: new (type: string, init?: never) => Event = type;
+  class Fired extends base {}
+  Reflect.deleteProperty(Fired.prototype, "constructor");
+  firedPrototypes.add(Object.defineProperties(Fired.prototype, members));
+  return Fired as Type;
+}
+
+const firedPrototypes = new Set<unknown>();
+
 /** Checks the argument of `dispatchEvent`. */
 export function toEvent(event: unknown): Event {
   if (!(event instanceof Event)) throw new TypeError("Failed to execute 'dispatchEvent': parameter 1 is not of type 'Event'.");
@@ -138,9 +154,11 @@ export function toEvent(event: unknown): Event {
 
 /** Calls the listeners along `path`, which begins with the target and continues with its parents. */
 export function propagate(event: Event, path: readonly PathEntry[], options: DispatchOptions): void {
-  const stops = event.cancelBubble ? "targets" : undefined;
+  const isFresh = dispatches.get(event) === undefined;
+  const hasMembers = firedPrototypes.has(Object.getPrototypeOf(event));
+  const stops = !(isFresh && hasMembers) && event.cancelBubble ? "targets" : undefined;
   const dispatch: Dispatch = { path, options, current: undefined, phase: phases.none, stops };
-  if (!dispatches.has(event)) Object.defineProperties(event, members);
+  if (isFresh && !hasMembers) Object.defineProperties(event, members);
   dispatches.set(event, dispatch);
   const visit = (entry: PathEntry, capture: boolean): void => {
     dispatch.current = entry;
@@ -149,7 +167,8 @@ export function propagate(event: Event, path: readonly PathEntry[], options: Dis
   };
   for (const entry of path.toReversed()) visit(entry, true);
   for (const entry of event.bubbles ? path : path.slice(0, 1)) visit(entry, false);
-  Object.assign(dispatch, { current: undefined, phase: phases.none, stops: undefined });
+  dispatch.current = dispatch.stops = undefined;
+  dispatch.phase = phases.none;
 }
 
 function callListeners(event: Event, dispatch: Dispatch, { object, listeners: { all } }: PathEntry, capture: boolean): void {

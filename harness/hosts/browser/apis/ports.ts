@@ -9,6 +9,7 @@ import { defineHandlers } from "../../nodejs/events.ts";
 import { cloneWithTransfer } from "../clone.ts";
 import type { PageLoad } from "../page-load.ts";
 import { dispatch, eventClasses, PageTarget } from "./events.ts";
+import { firedClass } from "./listeners.ts";
 
 /** A copy of a value, with the ports that were transferred. They belong to no scope until `unpack`. */
 export interface Message {
@@ -86,11 +87,13 @@ export function openChannel(load: PageLoad): { readonly port: EventTarget; reado
   return { port: own.port, other: { data: undefined, ports: [other.port] } };
 }
 
+const FiredMessage = firedClass(eventClasses.MessageEvent);
+
 /** Queues the task that dispatches the oldest message of an end. */
 function deliver(end: End, delayMs: number): void {
   const { port, load } = end;
   const work = (): void => {
-    if (end.port === port) dispatch(load!, port, new eventClasses.MessageEvent("message", unpack(load!, end.queue.shift()!)));
+    if (end.port === port) dispatch(load!, port, new FiredMessage("message", unpack(load!, end.queue.shift()!)));
   };
   load!.post("message", work, delayMs);
 }

@@ -8,6 +8,7 @@
  */
 
 import { inspect } from "node:util";
+import { hiddenField } from "../hidden-field.ts";
 import { toText } from "./idl.ts";
 import { type InterfaceName, interfaces, type Members } from "./interfaces.ts";
 
@@ -16,7 +17,7 @@ type Call = (this: unknown, ...args: unknown[]) => unknown;
 /** The classes of one tab. */
 export type Classes = Readonly<Record<InterfaceName, { readonly prototype: object }>>;
 
-const implementations = new WeakMap<object, Bound>();
+const implementations = hiddenField<Bound>();
 
 /** An implementation. It has the members of its interface under the same names. */
 export class Bound {
@@ -31,7 +32,7 @@ export class Bound {
 }
 
 export function implementationOf(value: unknown): Bound | undefined {
-  return implementations.get(value as object);
+  return implementations.get(value);
 }
 
 const forPage = (value: unknown): unknown => (value instanceof Bound ? value.object : value);

@@ -1,9 +1,11 @@
 /** Event targets whose events pass from a request through its transaction to its connection. */
 
-import { Listeners, propagate, toEvent } from "../apis/listeners.ts";
+import { firedClass, Listeners, propagate, toEvent } from "../apis/listeners.ts";
 import { Bound } from "./bindings.ts";
 import type { InterfaceName } from "./interfaces.ts";
 import type { Session } from "./session.ts";
+
+export const FiredEvent: typeof Event = firedClass(Event);
 
 export abstract class Target extends Bound {
   readonly session: Session;

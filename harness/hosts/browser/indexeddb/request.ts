@@ -1,7 +1,7 @@
 /** IDBRequest and IDBOpenDBRequest. */
 
 import type { Bound } from "./bindings.ts";
-import { Target } from "./events.ts";
+import { FiredEvent, Target } from "./events.ts";
 import { failure } from "./idl.ts";
 import type { Session } from "./session.ts";
 
@@ -38,13 +38,13 @@ export class Request extends Target {
   /** Returns the event to fire. */
   succeed(result: unknown): Event {
     this.outcome = { result, error: null };
-    return new Event("success");
+    return new FiredEvent("success");
   }
 
   /** Returns the event to fire. */
   fail(error: DOMException): Event {
     this.outcome = { result: undefined, error };
-    return new Event("error", { bubbles: true, cancelable: true });
+    return new FiredEvent("error", { bubbles: true, cancelable: true });
   }
 
   private finished(): NonNullable<Request["outcome"]> {

@@ -17,7 +17,7 @@
 import { clone } from "../clone.ts";
 import type { Bound } from "./bindings.ts";
 import type { UndoLog } from "./entries.ts";
-import { Target } from "./events.ts";
+import { FiredEvent, Target } from "./events.ts";
 import { failure, quotaError } from "./idl.ts";
 import type { StoreLocks } from "./locks.ts";
 import { type Access, showAccess } from "./notes.ts";
@@ -288,7 +288,7 @@ export abstract class Transaction extends Target {
     session.post(() => {
       this.state = "finished";
       this.error = error;
-      db.finish(this, () => this.fire(this.isAborted ? new Event("abort", { bubbles: true }) : new Event("complete")));
+      db.finish(this, () => this.fire(this.isAborted ? new FiredEvent("abort", { bubbles: true }) : new FiredEvent("complete")));
     });
     for (const next of db.locks.remove(this)) if (!next.isStarted) next.start();
   }

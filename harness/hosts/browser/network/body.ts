@@ -103,10 +103,13 @@ export class Body {
   takeWhole(): Buffer | undefined {
     if (this.feed.ending !== "complete" || this.isUnusable) return undefined;
     this.isUsed = true;
-    return this.take();
+    return Buffer.from(this.take());
   }
 
-  /** Resolves in a later task even if all bytes have arrived, so an IndexedDB transaction does not stay active until then. */
+  /**
+   * Resolves in a later task even if all bytes have arrived, so an IndexedDB transaction does not stay active until then. The page must
+   * get a copy of the result.
+   */
   async collect(): Promise<Buffer> {
     const { feed } = this;
     this.isUsed = true;
@@ -127,8 +130,10 @@ export class Body {
     });
   }
 
+  /** A single chunk is not copied, since it may be a large file of the site. So the result must not be changed. */
   private take(): Buffer {
-    const bytes = Buffer.concat(this.chunks);
+    const [only] = this.chunks.length === 1 ? this.chunks : [];
+    const bytes = only === undefined ? Buffer.concat(this.chunks) : Buffer.from(only.buffer, only.byteOffset, only.length);
     this.chunks = [];
     this.unreadBytes = 0;
     return bytes;

@@ -1,6 +1,7 @@
 /** Compiles WebAssembly synchronously, because Node's asynchronous compilation uses other threads. */
 
 import { types } from "node:util";
+import { setFlagsFromString } from "node:v8";
 
 interface Api {
   readonly Module: {
@@ -24,6 +25,18 @@ const maxModules = 32;
 /** The most recently used comes last. */
 const modules: { readonly bytes: Buffer; readonly module: object }[] = [];
 
+/**
+ * Each start of a program with a large module allocates a memory of many MB. By default, V8 collects the whole heap after each 64 MB
+ * of such memory, which is after every few starts. With these flags, it waits until the heap and that memory have doubled.
+ */
+export const collectorFlags = [
+  "--external-memory-accounted-in-global-limit",
+  "--external-memory-max-growing-factor=2",
+  "--heap-growing-percent=100",
+];
+/** A smaller module, such as an HTTP parser, needs little memory. */
+const minLargeBytes = 500_000;
+
 /** Compiling can take longer than a run, and a module has no state. So a thread compiles equal bytes once. */
 function compileOnce(source: unknown): object {
   const view = types.isArrayBuffer(source) ? new Uint8Array(source) : source;
@@ -31,6 +44,7 @@ function compileOnce(source: unknown): object {
   if (!ArrayBuffer.isView(view)) return new webAssembly.Module(source);
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
   const index = modules.findIndex((known) => known.bytes.equals(bytes));
+  if (index < 0 && bytes.length >= minLargeBytes) for (const flag of collectorFlags) setFlagsFromString(flag);
   const entry = index < 0 ? { module: new webAssembly.Module(bytes), bytes: Buffer.from(bytes) } : modules.splice(index, 1)[0]!;
   if (modules.push(entry) > maxModules) modules.shift();
   return entry.module;
