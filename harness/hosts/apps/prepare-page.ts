@@ -44,8 +44,23 @@ export interface PreparedPage {
   readonly bundles: Bundle<string | Buffer>[];
 }
 
-/** `name` and `path`: those of the app's file. @throws BundleError */
-export async function preparePage(name: string, path: string, role: string, fields: PageRole): Promise<PreparedPage> {
+/**
+ * A page reads the files of its site from its own project during a run. So two versions must not share a bundle, even if their code is the
+ * same.
+ */
+function withOwnName<Program extends Bundle>(program: Program, later: readonly Bundle<unknown>[]): Program {
+  const isTaken = later.some(({ name }) => name === program.name);
+  return isTaken ? withOwnName({ ...program, name: `old-${program.name}` }, later) : program;
+}
+
+/** `name` and `path`: those of the app's file. `later`: the bundles of the versions that replace this one. @throws BundleError */
+export async function preparePage(
+  name: string,
+  path: string,
+  role: string,
+  fields: PageRole,
+  later: readonly Bundle<unknown>[],
+): Promise<PreparedPage> {
   const whose = `${name}: the role ${role}`;
   checkPage(whose, fields);
   const { page, profiles = 1, tabs = 1, url = `https://${defaultPageHost}/` } = fields;
@@ -72,9 +87,10 @@ export async function preparePage(name: string, path: string, role: string, fiel
     ...(html && { html }),
     replace: findReplacements(whose, fields.replace, path, true),
   } as const;
-  const program = await bundleScript(entry, options).catch((error: unknown) => {
+  const bundled = await bundleScript(entry, options).catch((error: unknown) => {
     throw error instanceof MissingEntry ? missing(names[0]!) : error;
   });
+  const program = withOwnName(bundled, later);
   const { nodeUse } = program;
   const disk = packFiles([], root, []);
   const secretFiles = envFilesIn(rootOf(program.entry), mode).map((file) => relative(root, file).replaceAll("\\", "/"));

@@ -133,7 +133,7 @@ export async function prepareApp(
       roles.push({ name: role, nodes: fields.nodes ?? 1, ...prepared, ...envFilesOf(name, role, fields, { root, from }) });
       continue;
     }
-    const { hosted, bundles } = await prepareNodeRole(name, path, role, fields, upgrade !== undefined);
+    const { hosted, bundles } = await prepareNodeRole(name, path, role, fields, upgrade);
     for (const one of bundles) programs.set(one.name, one);
     roles.push(hosted);
   }
@@ -168,9 +168,9 @@ async function prepareNodeRole(
   path: string,
   role: string,
   fields: AppRole | PageRole,
-  isUpgrade: boolean,
+  upgrade: UpgradeSite | undefined,
 ): Promise<{ hosted: HostedRole; bundles: Bundle<string | Buffer>[] }> {
-  if ("page" in fields) return (await import("./prepare-page.ts")).preparePage(name, path, role, fields);
+  if ("page" in fields) return (await import("./prepare-page.ts")).preparePage(name, path, role, fields, upgrade?.later ?? []);
   const [root, from] = [rootOf(path), dirname(path)];
   const { program, disk, entry, first } = await bundleRole(name, path, role, fields);
   const nodeUse = nodeUseOf(program);
@@ -182,7 +182,7 @@ async function prepareNodeRole(
     entry,
     files: disk.name,
     ...envFilesOf(name, role, fields, { root, from }),
-    ...(first && { setup: setupOf({ program: first, disk, entry }, fields, root, isUpgrade) }),
+    ...(first && { setup: setupOf({ program: first, disk, entry }, fields, root, upgrade !== undefined) }),
   };
   return { hosted, bundles: [...(first === undefined ? [] : [first]), program, disk] };
 }

@@ -28,7 +28,7 @@ import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfHtml, siteOfScript } from "./site.ts";
 import { checkConstants } from "./vite-config.ts";
-import { bundleWorkers, findNamedScripts, NamedScripts, scriptsBeside, urlOfFile } from "./workers.ts";
+import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
   /** The global variables that each load has to itself. */
@@ -102,7 +102,6 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     return { program, hash };
   });
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
-  hashes.push(...Object.values(workers).flatMap(scriptsBeside));
   if (html !== undefined)
     hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
   const folders = options.site.served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));

@@ -7,7 +7,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { parse } from "acorn";
 import { reportPaths } from "../../common/inputs.ts";
@@ -106,15 +106,4 @@ export async function bundleWorkers(
   // The loop also sees what is added meanwhile.
   for (const [url, file] of named) if (!isChunk(url, file)) workers[url] = await pack(url, file);
   return Object.fromEntries(Object.entries(workers).sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-/** The texts of the scripts that a worker may import by a computed name. Two versions of a page that differ only there must not share a bundle. */
-export function scriptsBeside(worker: PackedWorker): string[] {
-  if (!("text" in worker) || !worker.text.includes("importScripts")) return [];
-  const folder = dirname(worker.file);
-  const files = readdirSync(folder).flatMap((name) => (/\.c?js$/.test(name) ? join(folder, name) : []));
-  return files
-    .filter(isFile)
-    .sort()
-    .map((file) => readFileSync(file, "utf8"));
 }
