@@ -137,6 +137,16 @@ function redirectedDate(RealDate: DateConstructor): DateConstructor {
   });
 }
 
+/** Node.js would take the default of `lastModified` from the real clock. */
+function redirectedFile(RealFile: typeof File): typeof File {
+  return new Proxy(RealFile, {
+    construct(target, args, type) {
+      const options = { type: args[2]?.type, endings: args[2]?.endings, lastModified: args[2]?.lastModified ?? Date.now() };
+      return Reflect.construct(target, args.length < 2 ? args : [args[0], args[1], options], type) as object;
+    },
+  });
+}
+
 function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   // Node makes these on first use, which `pipe` causes. In a run that would count as an escape.
   void [process.stdout, process.stderr];
@@ -189,6 +199,8 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   for (const replacement of [...withoutRealWaits(), warningFilter()]) put(...replacement);
 
   put(globalThis, "Date", redirectedDate(globalThis.Date));
+  put(globalThis, "File", redirectedFile(globalThis.File));
+  put(File.prototype, "constructor", File);
 
   // An exception in a program's tick must not end the real process.
   const tick = process.nextTick.bind(process);

@@ -173,6 +173,16 @@ describe("as in Node", () => {
 });
 
 describe("on every machine", () => {
+  it("a new File has the simulated time", async () => {
+    const probe: Probe = (own) => {
+      const form = new FormData();
+      form.set("file", new Blob([]));
+      const files = [new File([], "a"), form.get("file") as File];
+      return [...files.map((file) => file.lastModified - own.Date.now()), files[0]!.constructor === File];
+    };
+    expect(await hostedResult(probe)).toBe("[0,0,true]");
+  });
+
   it("a form has the same boundary in every run", async () => {
     const probe: Probe = async ({ require, fetch }) => {
       const server = require<typeof http>("node:http").createServer((request, response) =>

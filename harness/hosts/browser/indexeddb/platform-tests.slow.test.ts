@@ -17,7 +17,6 @@ if (!has("converted")) console.warn(`skipped: there are no web platform tests in
 /** Each kind of failure, by a pattern for "file: test". */
 const knownFailures: readonly (readonly [RegExp, string])[] = [
   [/^ready-state-destroyed-execution-context/, "it needs a frame"],
-  [/the view type Float16Array$/, "Node.js has Float16Array only from version 24"],
   [/^idlharness.* of interface object$/, "the classes are enumerable properties of the simulated window"],
   [/^idlharness.* of interface prototype object$/, "that window inherits Event and EventTarget, which should be its own"],
   [/^idlharness.* attribute indexedDB$/, "indexedDB is a value of that window, and no getter"],
@@ -74,13 +73,18 @@ function pageOf(files: readonly string[]): string {
     files[file]();`;
 }
 
+const realClone = structuredClone;
+
 async function runFiles(files: readonly string[], results: Map<string, string | undefined>): Promise<void> {
   vi.stubGlobal("platformTests", {
     assert,
     read,
     readFile: async (name: string) => read(`idlharness/${name}`),
     fileURLToPath: (url: string) => url.slice("file:///".length),
-    useClone: (clone: unknown) => files.includes("structured-clone.any.js") && vi.stubGlobal("structuredClone", clone),
+    // The harness can clone its own stand-ins for classes such as DOMPoint, but not a real File.
+    useClone: (clone: typeof structuredClone) =>
+      files.includes("structured-clone.any.js") &&
+      vi.stubGlobal("structuredClone", (value: unknown) => (value instanceof File ? realClone : clone)(value)),
     report(file: string, line: string): void {
       const { testResult } = JSON.parse(line) as { testResult: Record<string, { error?: string }> };
       // A later report of a test does not undo its failure.
