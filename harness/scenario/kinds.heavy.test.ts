@@ -665,8 +665,8 @@ test("every key of a file", () => {
       6:20: final-edits-after: expected a duration such as 500ms or 2s, found true.
     watch
       3:1: watch: only an explicit scenario has this key; add "format: 12", or remove the key.
-      6:8: watch: expected one of short, long, found the text "1m".
-      6:8: watch: expected one of short, long, found true.
+      6:8: watch: expected one of short, long, days, found the text "1m".
+      6:8: watch: expected one of short, long, days, found true.
     final-round
       3:1: final-round: only an explicit scenario has this key; add "format: 12", or remove the key.
       6:14: final-round: expected a whole number of at least 0 such as 18, found the number -1.

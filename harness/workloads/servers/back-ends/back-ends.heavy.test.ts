@@ -91,6 +91,7 @@ describe("jobs", () => {
         outcome,
         output,
         client: "c1",
+        invokedAtUs: 0,
         returnedAtUs: 1,
       }) as RecordedOperation;
     const history = [one({ f: "submit", job: 1 }, submitted), one({ f: "done", ...(isLast && { replica: "api" }) }, "ok", done)];
