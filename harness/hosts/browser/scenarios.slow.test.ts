@@ -39,7 +39,7 @@ const editing = (more = {}, settings = {}) => ({
   ...more,
 });
 
-describe("tolerated", { tags: "gate" }, () => {
+describe("tolerated", () => {
   it("does everything to tabs without a declaration, and a correct page passes", async () => {
     const results = await runPages({ page: pageWith(), role: { tabs: 3 }, faults: ["tolerated"], scenario: editing(), seeds: 8 });
     expect(results.map(({ run }) => run.verdict)).not.toContain("invalid");

@@ -138,13 +138,17 @@ function redirectedDate(RealDate: DateConstructor): DateConstructor {
 }
 
 /** Node.js would take the default of `lastModified` from the real clock. */
-function redirectedFile(RealFile: typeof File): typeof File {
-  return new Proxy(RealFile, {
+function redirectedFile(): (readonly [holder: object, name: string, value: unknown])[] {
+  const redirected = new Proxy(File, {
     construct(target, args, type) {
       const options = { type: args[2]?.type, endings: args[2]?.endings, lastModified: args[2]?.lastModified ?? Date.now() };
       return Reflect.construct(target, args.length < 2 ? args : [args[0], args[1], options], type) as object;
     },
   });
+  return [
+    [globalThis, "File", redirected],
+    [File.prototype, "constructor", redirected],
+  ];
 }
 
 function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
@@ -196,11 +200,9 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
     get: () => currentProcess()?.globals["process"] ?? process,
   });
 
-  for (const replacement of [...withoutRealWaits(), warningFilter()]) put(...replacement);
+  for (const replacement of [...withoutRealWaits(), ...redirectedFile(), warningFilter()]) put(...replacement);
 
   put(globalThis, "Date", redirectedDate(globalThis.Date));
-  put(globalThis, "File", redirectedFile(globalThis.File));
-  put(File.prototype, "constructor", File);
 
   // An exception in a program's tick must not end the real process.
   const tick = process.nextTick.bind(process);

@@ -1,5 +1,4 @@
 /** The console output and the reports of a Node.js app, a compose file and an HTTP service stay as they are. */
-// @module-tag gate
 
 import { join } from "node:path";
 import { it } from "vitest";
