@@ -13,7 +13,7 @@
  */
 
 const timesOfPoll = 20;
-/** A program must bear a timer that is this late, as after a pause. A watchdog may end it for a later one. */
+/** A program must tolerate a timer that is this late, as after a pause. A watchdog may end it for a later one. */
 const longHoldMs = 60_000;
 /** A watchdog may first ask its database whether it still has a lease. */
 const reactionMs = 1_000;

@@ -1,5 +1,7 @@
 /** Reads the arguments of a page's `fetch`. The Request of Node.js validates all but the simplest calls, for which it would cost more than the rest. */
 
+import { findRandomBoundary, replaceInBytes } from "../../nodejs/fetch/form-boundary.ts";
+
 /** A request as the page has described it. A redirect changes a copy. */
 export interface Call
   extends Readonly<
@@ -74,17 +76,17 @@ export function readCall(input: URL | Request, given: RequestInit | null | undef
 }
 
 /**
- * Gives a form the boundary that Chromium would. Node.js draws its own from real randomness, so two runs with one seed would differ.
+ * Gives a form the boundary that Chromium would. Node.js generates its own from real randomness, so two runs with one seed would differ.
  * `random` returns a number in 0..1.
  */
-export function withSeededBoundary(call: Call, random: () => number): Call {
+export function withChromiumBoundary(call: Call, random: () => number): Call {
   const { headers, body } = call;
-  const [drawn] = /----formdata-undici-\d+/.exec(headers["content-type"] ?? "") ?? [];
-  if (drawn === undefined || body === undefined) return call;
+  const boundary = findRandomBoundary(headers["content-type"]);
+  if (boundary === undefined || body === undefined) return call;
   const own = `----WebKitFormBoundary${Array.from({ length: 16 }, () => Math.floor(random() * 36).toString(36)).join("")}`;
   return {
     ...call,
-    headers: { ...headers, "content-type": headers["content-type"]!.replace(drawn, own) },
-    body: Buffer.from(body.toString("latin1").replaceAll(drawn, own), "latin1"),
+    headers: { ...headers, "content-type": headers["content-type"]!.replace(boundary, own) },
+    body: replaceInBytes(body, boundary, own),
   };
 }

@@ -6,7 +6,7 @@ import { sizeOfBody } from "../../nodejs/network/body-size.ts";
 import { blobAt } from "../apis/blob-urls.ts";
 import { isCallOn } from "../apis/receivers.ts";
 import { Body, BodyFeed, networkError } from "./body.ts";
-import { type Call, readCall, withSeededBoundary } from "./call.ts";
+import { type Call, readCall, withChromiumBoundary } from "./call.ts";
 import { HttpClient } from "./http-client.ts";
 import { createRequestClass } from "./request-class.ts";
 import { createResponse } from "./response.ts";
@@ -79,7 +79,7 @@ export function createFetch(
       given.signal?.throwIfAborted();
       // No fault has caused this error.
       if (body === null) throw new TypeError("Failed to fetch");
-      const call = withSeededBoundary({ ...given, onSent, ...(body && { body: Buffer.from(body) }) }, () => scope.random());
+      const call = withChromiumBoundary({ ...given, onSent, ...(body && { body: Buffer.from(body) }) }, () => scope.random());
       const response = await (/^https?:$/.test(call.url.protocol) ? intercept(call, send) : fetchLocal(scope, call));
       if (response === undefined) throw networkError();
       return response;
