@@ -8,7 +8,8 @@ export function eventClass(name: string, defaults: Readonly<Record<string, unkno
   const type = class extends base {
     constructor(type: string, init: Readonly<Record<string, unknown>> = {}) {
       super(type, init);
-      for (const [field, value] of fields) Reflect.set(this, field, init[field] === undefined ? value : init[field]);
+      for (const [field, value] of fields)
+        (this as Record<string, unknown>)[field] = init[field] === undefined ? value : init[field];
     }
   };
   Object.defineProperty(type.prototype, Symbol.toStringTag, { value: name });

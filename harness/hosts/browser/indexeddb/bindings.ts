@@ -118,7 +118,8 @@ export class NameList extends Bound {
   constructor(classes: Classes, names: Iterable<string>) {
     super(classes, "DOMStringList");
     this.names = [...names].sort();
-    for (const [i, value] of this.names.entries()) Object.defineProperty(this.object, i, { value, enumerable: true });
+    // Libraries read such a list for every transaction, and read-only elements would cost four times as much.
+    for (const [i, name] of this.names.entries()) (this.object as string[])[i] = name;
   }
 
   get length(): number {
