@@ -7,6 +7,7 @@ import type { Cluster, Fault, Params } from "../fault.ts";
 const lookUs = 10_000;
 
 const words: readonly string[] = Object.keys(workerTargets);
+const selectsWorker = (params: Params): boolean => words.includes(String(params["select"]));
 
 /** A node or a role with such a name keeps it. */
 function withWords(cluster: Cluster): Cluster {
@@ -25,11 +26,11 @@ export function alsoOfWorkers<Item, P extends Params>(
     check: (item, cluster) => fault.check(item, withWords(cluster)),
     draw: (item, cluster) => fault.draw(item, withWords(cluster)),
     // No fault starts a worker again, so a kill has no restart from which its end would follow.
-    endsAfterFor: ({ browsers }, params) => browsers !== undefined && words.includes(String(params["select"])),
+    endsAfterFor: ({ browsers }, params) => browsers !== undefined && selectsWorker(params),
     begin(world, id, params, forUs) {
       const { browsers } = world;
       const word = String(params["select"]) as keyof typeof workerTargets;
-      if (browsers === undefined || !words.includes(word)) return fault.begin(world, id, params, forUs);
+      if (browsers === undefined || !selectsWorker(params)) return fault.begin(world, id, params, forUs);
       let isOver = false;
       let undo: (() => void) | undefined;
       const look = (): void => {

@@ -5,6 +5,7 @@ import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { BrowserStrike, Browsers } from "../../sim/model/pages.ts";
 import { simulateBlobUrls } from "./apis/blob-urls.ts";
+import { Deployment } from "./deployment.ts";
 import { type BrowserCrash, writeBackUs } from "./disk.ts";
 import { watchMissingGlobals } from "./missing-apis.ts";
 import { simulateRedirects } from "./network/redirect.ts";
@@ -26,6 +27,7 @@ const lostAgesUs = [0, 100_000, 1_000_000, 5_000_000, writeBackUs];
 export class BrowserRun implements Browsers {
   readonly cluster: Cluster;
   readonly seed: number;
+  readonly deployment = new Deployment();
   retriesUntilUs = 0;
   private readonly tabs = new Map<NodeId, { readonly profile: Profile; readonly slot: TabSlot }>();
 

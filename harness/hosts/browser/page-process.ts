@@ -11,6 +11,7 @@ import type { BundledProgram } from "../nodejs/program.ts";
 import type { BrowserRun } from "./browser-run.ts";
 import { runBundle } from "./bundle/run.ts";
 import { describeLoss } from "./disk.ts";
+import { serveFilesOf } from "./network/site-files.ts";
 import { describeThrown } from "./page-errors.ts";
 import { PageLoad } from "./page-load.ts";
 import type { Departure } from "./profile.ts";
@@ -124,6 +125,8 @@ export class PageProcess extends NodeProcess {
     const { load } = this;
     const { slot } = load;
     load.site = program.code();
+    this.run.deployment.noteLoad(load.machine.ctx.role, load.site);
+    serveFilesOf(this.app, load.site, this.run.deployment);
     slot.load = load;
     load.profile.isDown = false;
     slot.departure = undefined;

@@ -9,6 +9,9 @@ import type { Segment } from "./network/segment.ts";
 /** The number of the running handler's record in the trace; 0 without a trace. */
 export const running = { record: 0 };
 
+/** The resolution of timers, in ms. The simulator counts in whole microseconds. */
+export const tickMs = 0.001;
+
 /** A scheduled callback. */
 export class Task {
   readonly scheduledBy = running.record;
@@ -96,8 +99,7 @@ export class EventLoop {
   /** Removes and returns the next task, if it is due. */
   takeDue(): Task | undefined {
     const { next } = this;
-    // The simulator counts in whole microseconds.
-    if (next === undefined || next > this.now() + 0.001) return undefined;
+    if (next === undefined || next > this.now() + tickMs) return undefined;
     const task = this.pop().unref();
     this.occasion = task.occasion;
     this.follows = task.follows;

@@ -3,8 +3,10 @@
  * `Function("return this")()` and Node's own streams bypass those. The patched globals forward to the running process.
  */
 
+import buffer from "node:buffer";
 import process from "node:process";
 import zlib from "node:zlib";
+import { withFileTime } from "../../sim/ambient/file.ts";
 import { fixLocale } from "../../sim/contract/locale.ts";
 import { type AppProcess, currentProcess } from "./app-process.ts";
 import { absentGlobals, globalsOfThisNode } from "./builtins/absent.ts";
@@ -137,16 +139,13 @@ function redirectedDate(RealDate: DateConstructor): DateConstructor {
   });
 }
 
-/** Node.js would take the default of `lastModified` from the real clock. */
 function redirectedFile(): (readonly [holder: object, name: string, value: unknown])[] {
   const redirected = new Proxy(File, {
-    construct(target, args, type) {
-      const options = { type: args[2]?.type, endings: args[2]?.endings, lastModified: args[2]?.lastModified ?? Date.now() };
-      return Reflect.construct(target, args.length < 2 ? args : [args[0], args[1], options], type) as object;
-    },
+    construct: (target, args, type) => Reflect.construct(target, withFileTime(args, Date.now), type) as object,
   });
   return [
     [globalThis, "File", redirected],
+    [buffer, "File", redirected],
     [File.prototype, "constructor", redirected],
   ];
 }

@@ -177,10 +177,10 @@ describe("on every machine", () => {
     const probe: Probe = (own) => {
       const form = new FormData();
       form.set("file", new Blob([]));
-      const files = [new File([], "a"), form.get("file") as File];
+      const files = [new File([], "a"), form.get("file") as File, new (process.getBuiltinModule("node:buffer").File)([], "b")];
       return [...files.map((file) => file.lastModified - own.Date.now()), files[0]!.constructor === File];
     };
-    expect(await hostedResult(probe)).toBe("[0,0,true]");
+    expect(await hostedResult(probe)).toBe("[0,0,0,true]");
   });
 
   it("a form has the same boundary in every run", async () => {

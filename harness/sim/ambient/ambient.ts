@@ -13,6 +13,7 @@ import { temporalNow } from "../contract/temporal.ts";
 import { ContractError, describeUnsimulated } from "../contract/violation.ts";
 import { type Later, MessagePort, makeBroadcastChannel, makeMessageChannel } from "./channels.ts";
 import { AmbientClock } from "./clock.ts";
+import { withFileTime } from "./file.ts";
 import type { Incarnation } from "./incarnation.ts";
 import { AmbientRandom } from "./random.ts";
 import { Timeline } from "./timeline.ts";
@@ -65,10 +66,7 @@ const implementations: Readonly<Record<string, Implementation>> = {
       ({ clock }, [zone]) => read(() => clock.dateNow(), zone),
     ]),
   ),
-  File: ({ clock }, args, real) =>
-    args.length < 2
-      ? real(...args)
-      : real(args[0], args[1], { ...Object(args[2]), lastModified: Object(args[2]).lastModified ?? clock.dateNow() }),
+  File: ({ clock }, args, real) => real(...withFileTime(args, () => clock.dateNow())),
   Event: stamped,
   CustomEvent: stamped,
   "Event.timeStamp": (ambient, _args, _real, event) => ambient.timeOf(event as object),

@@ -13,6 +13,20 @@ class Permission {
 const texts = { dir: "auto", lang: "", body: "", tag: "", icon: "", badge: "", image: "" };
 const flags = ["renotify", "silent", "requireInteraction"];
 
+type Arguments = readonly [title?: unknown, options?: Readonly<Record<string, unknown>> | null];
+
+/** Why the standard rejects these arguments of the constructor, if it does. */
+function findProblem(args: Arguments): string | undefined {
+  if (args.length === 0) return "1 argument required, but only 0 present";
+  const options = args[1] ?? {};
+  if (Object(options) !== options) return "The provided value is not of type 'NotificationOptions'";
+  const { actions = [], dir = "auto", renotify, silent, tag = "", vibrate } = options;
+  if (!["auto", "ltr", "rtl"].includes(String(dir))) return `'${dir}' is not a valid NotificationDirection`;
+  if ([...(actions as Iterable<unknown>)].length > 0) return "Actions are only supported for persistent notifications";
+  if (silent && vibrate !== undefined) return "Silent notifications must not specify vibration patterns";
+  return renotify && tag === "" ? "Notifications which set the renotify flag must specify a non-empty tag" : undefined;
+}
+
 export function createNotification(load: PageLoad): unknown {
   const permission = load.profile.shared(load.url.origin, Permission, () => new Permission());
   class Notification extends PageTarget {
@@ -22,9 +36,11 @@ export function createNotification(load: PageLoad): unknown {
       return permission.state;
     }
 
-    constructor(title: unknown, options?: Readonly<Record<string, unknown>> | null) {
+    constructor(...args: Arguments) {
       super();
-      if (load.worker?.kind === "service") throw new TypeError("Failed to construct 'Notification': Illegal constructor.");
+      const problem = load.worker?.kind === "service" ? "Illegal constructor" : findProblem(args);
+      if (problem !== undefined) throw new TypeError(`Failed to construct 'Notification': ${problem}.`);
+      const [title, options] = args;
       const { data = null, timestamp = load.app.host.now(), ...given } = options ?? {};
       Object.assign(
         this,

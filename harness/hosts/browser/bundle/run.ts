@@ -4,7 +4,7 @@ import { evaluateModule, refuse } from "../../nodejs/builtins/refused.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { memoized } from "../../nodejs/modules/memoized.ts";
-import { noteFileUrl, serveFilesOf } from "../network/site-files.ts";
+import { noteFileUrl } from "../network/site-files.ts";
 import { urlPathOf } from "./urls.ts";
 
 /** What a bundle needs of the page in which it runs. */
@@ -72,7 +72,6 @@ function helpersFor({ proc, variables, builtin, origin, queueTask }: ScriptHost)
 /** Resolves when the last module has run. */
 export function runBundle(code: Code, host: ScriptHost): unknown {
   host.proc.modules++;
-  serveFilesOf(host.proc, code);
   const [run, rebind] = code.compile(code.read(code.packed.entry)).bind(host.variables, {});
   if (rebind !== undefined) host.rebindWith(rebind);
   return (run.call(helpersFor(host)) as () => Promise<void>)();

@@ -6,14 +6,11 @@
  * A script that needs no bundler is also found during a run, without being named: see `siteScriptAt`.
  */
 
-import { createHash } from "node:crypto";
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { parse } from "acorn";
 import { reportPaths } from "../../common/inputs.ts";
-import { decodeText } from "../../common/variables.ts";
 import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
-import { mapBeside } from "./built-maps.ts";
+import { readClassicScript } from "./classic-script.ts";
 import { urlPathOf } from "./urls.ts";
 
 /** By the path of a URL: the file. */
@@ -66,24 +63,6 @@ export function findNamedScripts(text: string, file: string, root: string, found
   }
 }
 
-/** Undefined if the script cannot run without a bundler. */
-export function packPlainScript(file: string, bytes: Buffer): Extract<PackedWorker, { text: string }> | undefined {
-  if (!/\.[cm]?js$/.test(file)) return undefined;
-  const text = decodeText(bytes);
-  // A UMD library mentions `require` too, and tests for it first.
-  if (
-    /\bimport\s*\(|\bprocess\.env\./.test(text) ||
-    (/\brequire\s*\(/.test(text) && !/\btypeof (?:exports|module|require)\b/.test(text))
-  )
-    return undefined;
-  try {
-    parse(text, { ecmaVersion: "latest" });
-  } catch {
-    return undefined;
-  }
-  return { text, file, map: mapBeside(file), hash: createHash("sha256").update(text).digest("hex").slice(0, 16) };
-}
-
 /** `named`: by the page. `bundle` adds to it what the script names in turn. `isChunk`: whether it is only a part of the page. */
 export async function bundleWorkers(
   named: NamedScripts,
@@ -93,14 +72,14 @@ export async function bundleWorkers(
 ): Promise<Record<string, PackedWorker>> {
   const pack = async (url: string, file: string): Promise<PackedWorker> => {
     if (isOfUser(file)) reportPaths([file]);
-    const plain = packPlainScript(file, readFileSync(file));
-    if (plain === undefined)
+    const script = readClassicScript(file, readFileSync(file));
+    if (script === undefined || script.needsBundler)
       return bundle(file).catch((error: unknown) => {
         if (error instanceof BundleError) return { error: error.message, hash: "" };
         throw error;
       });
-    findNamedScripts(plain.text, file, root, named, url !== urlOfFile(file, root));
-    return plain;
+    findNamedScripts(script.plain.text, file, root, named, url !== urlOfFile(file, root));
+    return script.plain;
   };
   const workers: Record<string, PackedWorker> = {};
   // The loop also sees what is added meanwhile.

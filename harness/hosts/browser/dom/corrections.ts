@@ -42,21 +42,28 @@ const insertions: Readonly<Record<string, string>> = {
   afterend: "after",
 };
 
+const htmlNamespace = "http://www.w3.org/1999/xhtml";
+
+/** The nodes that `html` means inside `parent`. */
+function parseInside(parent: Loose, html: string): Loose[] {
+  const { localName, namespaceURI = htmlNamespace, ownerDocument } = parent;
+  const isHtml = namespaceURI === htmlNamespace;
+  if (isHtml && /^(?:textarea|title|style)$/.test(localName)) return [html];
+  const name = !isHtml || /^(?:table|thead|tbody|tfoot|tr|colgroup)$/.test(localName) ? localName : "div";
+  return [...Object.assign(ownerDocument.createElementNS(namespaceURI, name), { innerHTML: html }).childNodes];
+}
+
 /** The library drops inserted rows and cells, because it parses them without their parent. It also reverses nodes that it inserts after something. */
 function correctInsertedHtml({ inner }: Library): void {
   inner.Element.prototype.insertAdjacentHTML = function (this: Loose, position: string, html: unknown): void {
-    const { localName } = (/^(?:beforebegin|afterend)$/.test(position) ? this.parentElement : this) ?? {};
-    const context = this.ownerDocument.createElement(
-      /^(?:table|thead|tbody|tfoot|tr|colgroup)$/.test(localName) ? localName : "div",
-    );
-    context.innerHTML = String(html);
-    this[insertions[position]!](...context.childNodes);
+    const parent = /^(?:beforebegin|afterend)$/.test(position) ? this.parentNode : this;
+    if (parent === null || parent === this.ownerDocument)
+      throw new DOMException("The element has no parent.", "NoModificationAllowedError");
+    this[insertions[position]!](...parseInside(parent, String(html)));
   };
   Object.defineProperty(inner.Element.prototype, "outerHTML", {
     set(this: Loose, html: unknown) {
-      if (this.parentNode === null) return;
-      this.insertAdjacentHTML("afterend", String(html ?? ""));
-      this.remove();
+      if (this.parentNode !== null) this.replaceWith(...parseInside(this.parentNode, String(html ?? "")));
     },
   });
 }
@@ -67,6 +74,8 @@ export function correctLibrary(library: Library): void {
   restoreNames(library);
   addRowsOfSections(library);
   correctInsertedHtml(library);
+  // The library converts an element to its HTML.
+  inner.Element.prototype.toString = Object.prototype.toString;
   for (const [type, names] of Object.entries(unscopables))
     Object.defineProperty(holderOf(inner[type].prototype, "append"), Symbol.unscopables, {
       value: Object.setPrototypeOf(Object.fromEntries(names.map((name) => [name, true])), null),

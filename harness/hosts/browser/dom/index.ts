@@ -8,7 +8,6 @@ import { publishAccessor } from "../../nodejs/globals.ts";
 import type { PackedDocument } from "../../nodejs/modules/bundle.ts";
 import { equipDocument, type PageDocument } from "../apis/surroundings.ts";
 import type { MissingApis } from "../missing-apis.ts";
-import { serveFilesOf } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import { isStandard } from "../standard-names.ts";
 import { runPlainScript } from "../workers/plain-script.ts";
@@ -120,7 +119,6 @@ export function openDom(load: PageLoad, window: Loose, missing: MissingApis, pag
   equipDocument(document, load, window);
   Object.assign(window, globalsOf(library, window));
   const start = (): void => {
-    serveFilesOf(load.app, load.site!);
     watchLimits(load, library, window);
     watchAwaitedEvents(library, window);
     parseDocument(load, library, page, run);

@@ -23,11 +23,15 @@ function datasetTraps(traps: Traps): ProxyHandler<object> {
   const reject = (key: string): never => {
     throw new DOMException(`'${key}' is not a valid property name of 'DOMStringMap'.`, "SyntaxError");
   };
+  const [get, has] = [convert(traps.get, () => undefined), convert(traps.has, () => false)];
   return {
     ...traps,
-    get: convert(traps.get, () => undefined),
-    getOwnPropertyDescriptor: convert(traps.getOwnPropertyDescriptor, () => undefined),
-    has: convert(traps.has, () => false),
+    // The library leaves out the inherited members, such as `hasOwnProperty`.
+    get: (target, key): unknown => get(target, key) ?? Reflect.get(target, key),
+    has: (target, key) => has(target, key) || key in target,
+    // The library has none for an empty value.
+    getOwnPropertyDescriptor: (target, key) =>
+      has(target, key) ? { value: get(target, key), writable: true, enumerable: true, configurable: true } : undefined,
     deleteProperty: convert(traps.deleteProperty, () => true),
     set: convert(traps.set, reject),
     defineProperty: convert(traps.defineProperty, reject),

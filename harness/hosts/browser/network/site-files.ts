@@ -12,8 +12,9 @@ import { notice } from "../../nodejs/diagnostics/notices.ts";
 import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
+import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
-import { packPlainScript } from "../bundle/workers.ts";
+import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
 import { createResponse } from "./response.ts";
@@ -37,6 +38,9 @@ export const contentTypeOf = (name: string): string | undefined => contentTypes[
 
 interface Site {
   readonly code: Code;
+  readonly deployment: Deployment;
+  /** For a service worker, by the path of a URL: the version of the page that has requested it last. */
+  readonly requesters: Map<string, Code>;
   /** By the path of each URL that was made from `import.meta.url`: the line that made it. */
   readonly lines: Map<string, string | undefined>;
 }
@@ -44,8 +48,13 @@ interface Site {
 const sites = new WeakMap<AppProcess, Site>();
 
 /** Lets a process fetch the files of the project that `code` comes from. */
-export function serveFilesOf(proc: AppProcess, code: Code): void {
-  if (!sites.has(proc)) sites.set(proc, { code, lines: new Map() });
+export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deployment): void {
+  sites.set(proc, { code, deployment, requesters: new Map(), lines: new Map() });
+}
+
+/** A service worker has got a request for this URL from a page of the version `code`. If the worker passes it on, that version counts. */
+export function noteRequester(proc: AppProcess, url: URL, code: Code): void {
+  if (pathOfUrl(url.pathname) !== undefined) sites.get(proc)?.requesters.set(url.pathname, code);
 }
 
 /** The running line has made this URL from `import.meta.url`. */
@@ -70,11 +79,24 @@ function findFile(code: Code, pathname: string): { readonly path: string; readon
 
 /** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
 export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
-  const code = sites.get(scope.app)?.code;
-  return code === undefined || url.origin !== scope.url.origin ? undefined : findFile(code, url.pathname)?.bytes;
+  const site = sites.get(scope.app);
+  if (site === undefined || url.origin !== scope.url.origin) return undefined;
+  const { pathname } = url;
+  for (const version of site.deployment.versionsFor(site.requesters.get(pathname) ?? site.code, pathname)) {
+    const found = findFile(version, pathname);
+    if (found !== undefined) return found.bytes;
+  }
+  return undefined;
 }
 
-const plainScripts = new WeakMap<Buffer, PackedWorker | undefined>();
+const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();
+
+function classicScriptAt(code: Code, pathname: string): ClassicScript | undefined {
+  const found = findFile(code, pathname);
+  if (found === undefined) return undefined;
+  const file = found.path.startsWith("/app/") ? join(code.packed.root, found.path.slice("/app/".length)) : found.path;
+  return classicScripts.getOrInsertComputed(found.bytes, (bytes) => outsideProcess(() => readClassicScript(file, bytes)));
+}
 
 /**
  * The script for a worker at this path of a URL: one that was bundled with the page, or any file of the site that needs no bundler. A
@@ -82,10 +104,14 @@ const plainScripts = new WeakMap<Buffer, PackedWorker | undefined>();
  */
 export function siteScriptAt(code: Code, pathname: string): PackedWorker | undefined {
   const named = code.packed.workers?.[pathname];
-  const found = named === undefined ? findFile(code, pathname) : undefined;
-  if (found === undefined) return named;
-  const file = found.path.startsWith("/app/") ? join(code.packed.root, found.path.slice("/app/".length)) : found.path;
-  return plainScripts.getOrInsertComputed(found.bytes, (bytes) => outsideProcess(() => packPlainScript(file, bytes)));
+  if (named !== undefined) return named;
+  const script = classicScriptAt(code, pathname);
+  return script?.needsBundler === false ? script.plain : undefined;
+}
+
+/** The script that `importScripts` gets. A classic script is not bundled, because its declarations must become global. */
+export function importedScriptAt(code: Code, pathname: string): PackedWorker | undefined {
+  return classicScriptAt(code, pathname)?.plain ?? code.packed.workers?.[pathname];
 }
 
 /** Whether the URL was made from `import.meta.url`. If so, its file is observed as missing. */

@@ -13,7 +13,7 @@ import { compileFunction } from "node:vm";
 import { type Pattern, type Program, parse } from "acorn";
 import { recursive, simple } from "acorn-walk";
 import { outsideProcess } from "../../nodejs/app-process.ts";
-import { endRun } from "../../nodejs/builtins/refused.ts";
+import { endRun, refuse } from "../../nodejs/builtins/refused.ts";
 import { moduleSyntax } from "../../nodejs/modules/translate.ts";
 import { noteSource } from "../../nodejs/places.ts";
 import { acceptReceiver } from "../apis/receivers.ts";
@@ -23,7 +23,7 @@ import type { PageLoad } from "../page-load.ts";
 type Share = (name: string, get: () => unknown, set: (value: unknown) => void, isVar: boolean) => void;
 
 interface Compiled {
-  readonly bind: (names: object, share: Share) => () => unknown;
+  readonly bind: (names: object, share: Share, load: typeof refuseImport) => () => unknown;
   readonly assigned: ReadonlySet<string>;
 }
 
@@ -64,6 +64,21 @@ function declarationsOf(program: Program): Map<string, boolean> {
   return declared;
 }
 
+async function refuseImport(url: unknown): Promise<never> {
+  refuse(`a classic script imports ${JSON.stringify(String(url))}, which the simulated browser can do only in a module`);
+}
+
+/** Turns each `import()` into a call of `__load`. That name is as long as the keyword, so no column moves. */
+function withoutImports(text: string, program: Program): string {
+  let result = text;
+  simple(program, {
+    ImportExpression({ start }) {
+      result = `${result.slice(0, start)}__load${result.slice(start + "import".length)}`;
+    },
+  });
+  return result;
+}
+
 /** @throws SyntaxError */
 function compile(text: string, file: string, isModule: boolean, map: string | undefined): Compiled {
   const program = parse(text, { ecmaVersion: "latest", sourceType: isModule ? "module" : "script" });
@@ -76,9 +91,9 @@ function compile(text: string, file: string, isModule: boolean, map: string | un
   );
   const head = `with (__names) return ${isModule ? "async " : ""}function () { ${isStrict ? '"use strict";' : ""} ${shares.join(" ")}`;
   noteSource(file, text, map);
-  const code = `${head}\n${text.replace(/^#!/, "//")}\n};`;
+  const code = `${head}\n${withoutImports(text, program).replace(/^#!/, "//")}\n};`;
   return {
-    bind: compileFunction(code, ["__names", "__share"], { filename: file, lineOffset: -1 }) as Compiled["bind"],
+    bind: compileFunction(code, ["__names", "__share", "__load"], { filename: file, lineOffset: -1 }) as Compiled["bind"],
     assigned,
   };
 }
@@ -110,5 +125,5 @@ export function runPlainScript(
     if (isVar && isOwn(name)) set(Reflect.get(global, name));
     Object.defineProperty(global, name, { get, set, configurable: true, enumerable: true });
   };
-  return compiled.bind(names, share).call(type === "module" ? undefined : global);
+  return compiled.bind(names, share, refuseImport).call(type === "module" ? undefined : global);
 }

@@ -67,7 +67,7 @@ export class WorkerProcess extends NodeProcess {
     const { script, type, onEvaluated } = thread.options;
     load.state("worker-start", () => ({ text: "starts", connections: this.numbers }), { worker: thread.label });
     load.site = script.site;
-    serveFilesOf(this.app, script.site);
+    serveFilesOf(this.app, script.site, load.run.deployment);
     const scope = openWorkerScope(load, node, thread.options);
     thread.scope = scope;
     const run = await script.load(load);

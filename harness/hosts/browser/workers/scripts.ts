@@ -7,7 +7,7 @@ import { Code } from "../../nodejs/modules/code.ts";
 import { blobAt } from "../apis/blob-urls.ts";
 import { runBundle } from "../bundle/run.ts";
 import { publicFolderOf } from "../bundle/urls.ts";
-import { siteScriptAt } from "../network/site-files.ts";
+import { importedScriptAt, siteScriptAt } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { WorkerScope } from "./load.ts";
 import { runPlainScript } from "./plain-script.ts";
@@ -20,7 +20,7 @@ type Run = (scope: WorkerScope, type: "classic" | "module") => unknown;
 export interface WorkerScript {
   /** It differs for different code. */
   readonly hash: string;
-  /** The page that has named the script, in the version that it had. Its workers and files are those of the script. */
+  /** The version of the site from which it comes. The scripts that it imports come from the same version. */
   readonly site: Code;
   /** The URLs of the scripts that it has imported so far. */
   readonly imported: Set<string>;
@@ -44,12 +44,12 @@ function textOfData({ href }: URL): string {
   return href.slice(0, comma).endsWith(";base64") ? Buffer.from(body, "base64").toString() : body;
 }
 
-function lookUp(load: PageLoad, site: Code, url: URL): PackedWorker {
+function lookUp(load: PageLoad, site: Code, url: URL, find: typeof siteScriptAt): PackedWorker {
   if (url.protocol === "data:") {
     const text = textOfData(url);
     return { text, file: "data-url.js", hash: createHash("sha256").update(text).digest("hex") };
   }
-  const packed = url.origin === load.url.origin ? siteScriptAt(site, url.pathname) : undefined;
+  const packed = url.origin === load.url.origin ? find(site, url.pathname) : undefined;
   const advice = `write new URL("./worker.js", import.meta.url), or the whole path of a file in ${publicFolderOf(site.packed)}`;
   const name = url.protocol === "blob:" ? "a blob" : url.href;
   return packed ?? endRun(load.app, `a worker needs the script ${name}, which is not among the page's files; ${advice}`);
@@ -57,7 +57,8 @@ function lookUp(load: PageLoad, site: Code, url: URL): PackedWorker {
 
 /** Ends the run without a verdict if there is no such script, since a real server may have it. */
 export function findScript(from: PageLoad, url: URL): WorkerScript {
-  const site = from.site!;
+  const versions = from.run.deployment.versionsFor(from.site!, url.pathname);
+  const site = versions.find((version) => siteScriptAt(version, url.pathname) !== undefined) ?? from.site!;
   // The page may revoke the URL as soon as it has made the worker.
   const blob = blobAt(url);
   if (blob !== undefined) {
@@ -67,7 +68,7 @@ export function findScript(from: PageLoad, url: URL): WorkerScript {
     };
     return { hash: url.href, site, imported: new Set(), load };
   }
-  const packed = lookUp(from, site, url);
+  const packed = lookUp(from, site, url, siteScriptAt);
   const run = runnerOf(packed, from);
   return { hash: packed.hash, site, imported: new Set(), load: () => run };
 }
@@ -75,5 +76,5 @@ export function findScript(from: PageLoad, url: URL): WorkerScript {
 /** One argument of `importScripts`. */
 export function importScript(scope: WorkerScope, { site, imported }: WorkerScript, url: URL): void {
   imported.add(url.href);
-  runnerOf(lookUp(scope.load, site, url), scope.load)(scope, "classic");
+  runnerOf(lookUp(scope.load, site, url, importedScriptAt), scope.load)(scope, "classic");
 }

@@ -12,6 +12,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { PageFact } from "../../../sim/model/pages.ts";
+import { tickMs } from "../../machine/loop.ts";
 import type { Process, ProcessHost, Threads } from "../../machine/process.ts";
 import { currentProcess } from "../../nodejs/app-process.ts";
 import type { WorkerEnding, WorkerKind } from "../tab.ts";
@@ -46,9 +47,6 @@ export interface TabMachines {
   /** Its pause has had an effect. */
   noteHeldBack(tab: NodeId): void;
 }
-
-/** The resolution of a machine's timers, in ms. */
-const tickMs = 0.001;
 
 export class TabThreads implements Threads {
   /** Undefined while it has no power. */

@@ -198,8 +198,10 @@ test.each([
   ["new SharedArrayBuffer(4);", /needs SharedArrayBuffer/],
   ['importScripts("https://cdn.example/a.js");', /needs the script https:\/\/cdn\.example\/a\.js/],
   ['import "not-installed";', /could not resolve "not-installed"/],
+  ['importScripts("/lazy.js");', /a classic script imports "\.\/a\.js"/],
 ])("a run ends without a verdict for %s", async (script, message) => {
-  const { run } = await runPage({ page: `${start("worker.js", "{}")};`, files: { "worker.js": script } });
+  const files = { "worker.js": script, "public/lazy.js": 'import("./a.js");' };
+  const { run } = await runPage({ page: `${start("worker.js", "{}")};`, files });
   expect(run).toMatchObject({ verdict: "unknown", unknown: expect.stringMatching(message) });
 });
 

@@ -35,6 +35,20 @@ const calls: Readonly<Record<string, string>> = {
     "true",
   '((p.title = `1 "a"`), [`[title=${CSS.escape(p.title)}]`, `[title="${CSS.escape(p.title)}"]`].map((one) => p.matches(one)))':
     "true,true",
+  '(p.setAttribute("data-done", ""), [p.dataset.hasOwnProperty("done"), p.dataset.hasOwnProperty("a"), Object.keys(p.dataset), "valueOf" in p.dataset])':
+    "true,false,done,true",
+  '((p.innerHTML = "<svg></svg>"), p.firstChild.insertAdjacentHTML("beforeend", "<g><rect/><text>a</text></g>"), [p.querySelector("g").children.length, p.querySelector("text") instanceof SVGElement])':
+    "2,true",
+  '((p = document.createElement("textarea")), p.insertAdjacentHTML("beforeend", "a <b>c</b>"), p.value)': "a <b>c</b>",
+  'p.insertAdjacentHTML("afterend", "a")': "NoModificationAllowedError",
+  '[$("input"), $("a").toString().endsWith("/other")]': "[object HTMLInputElement],true",
+  "new Notification()": "TypeError",
+  'new Notification("a", { actions: [{ action: "b", title: "c" }] })': "TypeError",
+  'new Notification("a", { renotify: true })': "TypeError",
+  'new Notification("a", { silent: true, vibrate: [1] })': "TypeError",
+  'new Notification("a", { dir: "up" })': "TypeError",
+  'new Notification("a", { renotify: true, tag: "b", actions: [] }).tag': "b",
+  'new File([], "a", 5)': "TypeError",
   '(p.dataset["item-id"] = 1)': "SyntaxError",
   '((p.dataset.itemId = 1), [p.dataset.itemId, p.dataset.itemID, p.dataset["item-id"], "item-id" in p.dataset])': "1,,,false",
   "((p.dataset.itemID = 1), [p.getAttributeNames(), JSON.stringify(p.dataset)])": 'data-item-i-d,{"itemID":"1"}',

@@ -9,6 +9,7 @@ import { Body, BodyFeed, wholeBody } from "../../network/body.ts";
 import { type Call, navigationTo } from "../../network/call.ts";
 import type { Send } from "../../network/fetch.ts";
 import { createResponse, headOf, makeImmutable, type ResponseHead, takeWholeBody } from "../../network/response.ts";
+import { noteRequester } from "../../network/site-files.ts";
 import { redirectOf } from "../../network/transfer.ts";
 import type { WorkerScope } from "../load.ts";
 import { responseTo, serviceEvents } from "./events.ts";
@@ -58,7 +59,8 @@ class Attempt {
     let settleHandled!: (isHandled: boolean) => void;
     this.version.fire({
       describe: () => `${what} ${url.pathname} from ${client.load.id}${isRetry ? " again" : ""}`,
-      create() {
+      create({ load }) {
+        noteRequester(load.app, url, client.load.site!);
         const handled = new Promise<void>((resolve, reject) => {
           settleHandled = (isHandled) => (isHandled ? resolve() : reject(new DOMException("The fetch failed.", "NetworkError")));
         });

@@ -8,6 +8,7 @@
 import { createHash } from "node:crypto";
 import type { Message } from "../../apis/ports.ts";
 import type { BrowserRun } from "../../browser-run.ts";
+import { siteScriptAt } from "../../network/site-files.ts";
 import type { PageLoad } from "../../page-load.ts";
 import type { Profile } from "../../profile.ts";
 import type { WorkerScope } from "../load.ts";
@@ -205,7 +206,7 @@ export class OriginWorkers {
   /** The script that the site has at this URL now, whatever the version of the page that asks. */
   private served(url: URL): WorkerScript | undefined {
     const page = latestPages.get(this.run)?.get(url.origin);
-    return page?.site?.packed.workers?.[url.pathname] && findScript(page, url);
+    return page?.site && siteScriptAt(page.site, url.pathname) && findScript(page, url);
   }
 
   /** The jobs of one scope run one after another. */

@@ -109,3 +109,30 @@ test("a run that needs push has no verdict", async () => {
   const result = await run("(await container.ready).pushManager.subscribe();", "");
   expect(result.run.unknown).toContain("the page needs registration.pushManager");
 });
+
+test("after an upgrade, a worker that stays passes on the new files of the site", async () => {
+  const page = `${register} const text = async (url) => (await fetch(url)).text();
+    setInterval(async () => console.log(await text("/config.txt"), await text(new URL("./beside.txt", import.meta.url))), 1000);`;
+  const worker = "onactivate = () => clients.claim(); onfetch = (event) => event.respondWith(fetch(event.request));";
+  const app = `import { defineApp } from "seedquake/app";
+    export default defineApp({ roles: { tab: { page: "./page.js", tabs: 2 } }, operate: () => 0 });`;
+  const files = {
+    ...{ "public/sw.js": worker, "public/config.txt": "new", "beside.txt": "new" },
+    ...{ "old/public/sw.js": worker, "old/public/config.txt": "old", "old/beside.txt": "old" },
+    ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
+  };
+  const faults = [{ upgrade: ["tab1"], at: "2500ms" }];
+  const scenario = { old: { app: "./old/test.app.js" } };
+  const { lines } = await runPage({ page, files, role: { tabs: 2 }, faults, forMs: 6_000, scenario });
+  expect([...new Set(lines("tab1"))]).toEqual(["old old", "new new"]);
+  expect([...new Set(lines("tab2"))].slice(0, 2)).toEqual(["old old", "new old"]);
+});
+
+test.each([
+  '/** @param {import("./types").Op} op */',
+  "const isTest = () => process.env.TEST;",
+  'const later = () => import("./b.js");',
+])("an imported script with %s declares global names", async (line) => {
+  const files = { "public/client.js": `${line}\nfunction send() { console.log("sent"); }` };
+  expect((await run("", 'importScripts("client.js"); send();', { files })).seconds).toEqual(["0 sent"]);
+});

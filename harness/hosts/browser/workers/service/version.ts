@@ -6,7 +6,7 @@
  */
 
 import { hasListener } from "../../apis/events.ts";
-import { siteScriptAt } from "../../network/site-files.ts";
+import { importedScriptAt } from "../../network/site-files.ts";
 import { describeThrown } from "../../page-errors.ts";
 import type { PageLoad } from "../../page-load.ts";
 import type { WorkerScope } from "../load.ts";
@@ -88,7 +88,8 @@ export class ServiceVersion {
 
   /** Whether another script has the same code, also in the scripts that this one has imported. */
   isSameAs({ hash, site }: WorkerScript): boolean {
-    const isSame = (path: string): boolean => siteScriptAt(this.script.site, path)?.hash === siteScriptAt(site, path)?.hash;
+    const isSame = (path: string): boolean =>
+      importedScriptAt(this.script.site, path)?.hash === importedScriptAt(site, path)?.hash;
     return hash === this.script.hash && [...this.script.imported].every((url) => isSame(new URL(url).pathname));
   }
 

@@ -1,0 +1,29 @@
+/**
+ * Decides which version of a site serves a file during an upgrade.
+ *
+ * A web server has one version, which here is that of the page that has loaded last. So an old tab or an old service worker gets the new
+ * /config.json. A bundler puts a hash into the URL of a file beside a module, and the simulation does not, so a page gets such a file from its
+ * own version. Many deployments keep their earlier files, so a file that only one version has is served too.
+ */
+
+import type { Code } from "../nodejs/modules/code.ts";
+import { pathOfUrl } from "./bundle/urls.ts";
+
+export class Deployment {
+  private readonly roles = new Map<Code, string>();
+  /** By role. */
+  private readonly current = new Map<string, Code>();
+
+  /** A page of this role has begun to load. */
+  noteLoad(role: string, version: Code): void {
+    this.roles.set(version, role);
+    this.current.set(role, version);
+  }
+
+  /** The versions in which to look for the path of a URL, in order. `own`: the version of the page or the worker that requests it. */
+  versionsFor(own: Code, pathname: string): readonly Code[] {
+    const current = this.current.get(this.roles.get(own)!)!;
+    if (current === own) return [own];
+    return pathOfUrl(pathname) === undefined ? [current, own] : [own, current];
+  }
+}
