@@ -38,3 +38,13 @@ it("accepts known fields, and the user's own names for roles, variables, ports, 
   };
   expect(find({ roles, isolation: false, compose: "compose.yaml", kubernetes: ["a"], flows: { any() {} } })).toBeUndefined();
 });
+
+it.each([
+  ["go", "entry"],
+  ["page", "entry"],
+  ["image", "services"],
+])("names the conflict in a role with %s and %s", (kind, other) => {
+  expect(find({ roles: { a: { [other]: "x", [kind]: "y" } } })).toBe(
+    `the role a has \`${kind}\` and also \`${other}\`; remove one of them`,
+  );
+});

@@ -133,7 +133,11 @@ export function findUnknownField(app: Partial<App>): string | undefined {
   for (const [whose, value, known] of parts) {
     if (typeof value !== "object" || value === null || Array.isArray(value)) continue;
     const unknown = Object.keys(value).find((field) => !known.includes(field));
-    if (unknown !== undefined) return `${whose} has the unknown field \`${unknown}\`; ${suggestionFor(unknown, known)}`;
+    if (unknown === undefined) continue;
+    const kind = Object.keys(roleFields).find((field) => field in value && known === roleFields[field]);
+    if (kind !== undefined && Object.hasOwn(roleFields, unknown))
+      return `${whose} has \`${kind}\` and also \`${unknown}\`; remove one of them`;
+    return `${whose} has the unknown field \`${unknown}\`; ${suggestionFor(unknown, known)}`;
   }
   return undefined;
 }

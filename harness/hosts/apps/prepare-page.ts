@@ -23,8 +23,6 @@ function checkPage(whose: string, fields: PageRole): void {
     const shown = typeof found === "number" || typeof found === "bigint" ? String(found) : JSON.stringify(found);
     throw new BundleError(`${whose}: expected ${expected}, found ${shown}; write ${advice}`);
   };
-  const other = ["entry", "command"].find((field) => field in fields);
-  if (other !== undefined) throw new BundleError(`${whose} has \`page\` and also \`${other}\`; remove one of them`);
   const list = 'page: ["./index.html", "./glue.ts"]';
   const names: readonly unknown[] = [page].flat();
   if (names.length === 0 || names.some((one) => typeof one !== "string" || one === ""))

@@ -79,7 +79,6 @@ function findContainerProblem(whose: string, role: ImageRole | ComposeRole, { co
   const isList = (value: unknown): boolean => Array.isArray(value) && value.every((one) => typeof one === "string");
   if ("services" in role) {
     if (compose === undefined) return `${whose} has \`services\`, and the app has no \`compose\`; add compose: "./compose.yaml"`;
-    if ("image" in role) return `${whose} has \`services\` and also \`image\`; remove one of them`;
     if (isList(role.services) && role.services.length > 0) return undefined;
     return `expected a list of names as \`services\` of ${whose}, found ${JSON.stringify(role.services)}; write ["db1", "db2"]`;
   }
@@ -121,9 +120,7 @@ function findGoProblem(whose: string, program: GoRole): string | undefined {
   const { go } = Object(program) as GoRole;
   if (typeof go !== "string" || go === "" || go.startsWith("-"))
     return `expected a Go package as \`go\` of ${whose}, found ${JSON.stringify(go)}; write its folder, such as "./cmd/server", or its import path`;
-  return "entry" in program || "command" in program
-    ? `${whose} has \`go\` and also \`entry\` or \`command\`; remove one of them`
-    : undefined;
+  return undefined;
 }
 
 const isNameOrFunction = (value: unknown): boolean => typeof value === "function" || (typeof value === "string" && value !== "");
@@ -132,8 +129,6 @@ function findExecutableProblem(whose: string, program: ExecutableRole): string |
   const { executable } = program;
   if (!isNameOrFunction(executable))
     return `expected a name or a path as \`executable\` of ${whose}, found ${JSON.stringify(executable)}; write "redis-server" or "../target/debug/server", and the arguments under \`args\``;
-  const other = ["go", "entry", "command"].find((field) => field in program);
-  if (other !== undefined) return `${whose} has \`executable\` and also \`${other}\`; remove one of them`;
   return undefined;
 }
 

@@ -25,13 +25,16 @@ it("the settings of huge pages and semaphores have the form of Linux's", () => {
 it("the JVM finds a control group of version 2 without limits", () => {
   const java = realpathSync(execFileSync("which", ["java"], { encoding: "utf8" }).trim());
   const options = { container: rootContainer, cpus: 2, forMs: 60_000 };
-  const { lines } = programs.run([java, "-XshowSettings:system", "-version"], options);
+  const { lines } = programs.run(
+    [java, "-XshowSettings:system", "-XX:+UseG1GC", "-Xlog:gc+init:stdout:none", "-version"],
+    options,
+  );
   expect(lines.map((line) => line.trim())).toEqual(
     expect.arrayContaining([
       "Provider: cgroupv2",
-      "Effective CPU Count: 2",
-      "CPU Quota: -1",
-      "Memory Limit: Unlimited",
+      // The JVM says so if the group limits neither processors nor memory.
+      "System not containerized.",
+      "CPUs: 2 total, 2 available",
       "exit 0",
     ]),
   );

@@ -130,7 +130,7 @@ it("a client may be a script", async () => {
 describe("a wrong app file", () => {
   it.each([
     ["executable: 7", 2, /expected a name or a path as `executable` of the role db, found 7/],
-    [`${usual}, go: "."`, 2, /has `executable` and also `go`/],
+    [`${usual}, go: "."`, 2, /has `go` and also `executable`/],
     [`${usual}, config: { a: "b" }`, 2, /expected a function as `config` of the role db/],
     [`${usual}, setup: ["initdb", "-D"]`, 2, /expected commands as `setup` of the role db/],
     [`${usual}, readable: ["./jars"]`, 2, /lists \.\/jars under `readable`, and there is no such file or folder/],

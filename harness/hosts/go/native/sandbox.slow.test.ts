@@ -166,7 +166,7 @@ describe("a limit", () => {
 
   it("does not excuse the panic of a program that has gone on after it, which is reported with its line", async () => {
     const line = read("probes/sandbox.go").split("// the bug")[0]!.split("\n").length;
-    const { said, status } = await run(scenarioOf("fanotify-tolerated"), "--shrink", "none");
+    const { said, status } = await run(scenarioOf("fanotify-tolerated"), "--shrink", "none", "--verbose");
     expect(said).toContain(`b died of panic: assignment to entry in nil map (probes/sandbox.go:${line})`);
     expect(said).toContain("has used the system call fanotify_init");
     expect(status).toBe(1);
