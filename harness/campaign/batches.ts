@@ -167,7 +167,7 @@ export class Batches {
   }
 
   private taskOf({ from, to }: Stretch): BatchTask {
-    const { prepared, seeds, clock } = this.work;
+    const { prepared, seeds, clock, seedSteps } = this.work;
     const { twice = false, shrink } = this.options;
     return {
       kind: "batch",
@@ -177,7 +177,7 @@ export class Batches {
       isFirst: seeds.areAllRunHere && from === 0,
       bail: seeds.bail,
       twice,
-      once: !checksRepetition(to - from, seeds.count, this.standing),
+      once: !checksRepetition(to - from, seeds.count, this.standing, seedSteps.areRunsLong),
       maxRepeatedMs: shrink === "none" ? maxRepeatedMs : undefined,
       untilMs: clock.limitMs === undefined || this.ignoresTime ? undefined : clock.timeAfter(clock.limitMs),
     };

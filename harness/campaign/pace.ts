@@ -4,7 +4,7 @@ import type { Tally } from "./executors/executor.ts";
 
 /** A batch repeats its first seed, so this is also how often determinism is checked. */
 export const largestBatch = 50;
-/** At most one in this many seeds is run again, so that the check of determinism does not slow a short campaign. */
+/** Where runs are long, at most one in this many seeds is run again. */
 const seedsPerRepetition = 20;
 /** With "none", a run that took this long is not repeated to check its determinism, but only for the trace of a failure, which forks a kept boot. */
 export const maxRepeatedMs = 30_000;
@@ -38,8 +38,8 @@ export function batchSize(count: number, workers: number): number {
  * Whether the next batch, with `size` of the campaign's `count` seeds, runs its first seed again. Short batches must not repeat more seeds
  * than full ones would, so only a batch in which a full one would have begun does.
  */
-export function checksRepetition(size: number, count: number, { workers, submitted }: Standing): boolean {
-  const full = Math.max(batchSize(count, workers), seedsPerRepetition);
+export function checksRepetition(size: number, count: number, { workers, submitted }: Standing, areRunsLong: boolean): boolean {
+  const full = Math.max(batchSize(count, workers), areRunsLong ? seedsPerRepetition : 0);
   const nextFullStart = Math.ceil(submitted / full) * full;
   return nextFullStart < submitted + size;
 }

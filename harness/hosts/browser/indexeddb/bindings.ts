@@ -118,8 +118,7 @@ export class NameList extends Bound {
   constructor(classes: Classes, names: Iterable<string>) {
     super(classes, "DOMStringList");
     this.names = [...names].sort();
-    // Libraries read such a list for every transaction, and read-only elements would cost four times as much.
-    for (const [i, name] of this.names.entries()) (this.object as string[])[i] = name;
+    for (const [i, value] of this.names.entries()) Object.defineProperty(this.object, i, { value, enumerable: true });
   }
 
   get length(): number {
