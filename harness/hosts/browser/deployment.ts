@@ -7,7 +7,7 @@
  */
 
 import type { Code } from "../nodejs/modules/code.ts";
-import { pathOfUrl } from "./bundle/urls.ts";
+import { pathOfUrl, pathsInSite } from "./bundle/urls.ts";
 
 export class Deployment {
   private readonly roles = new Map<Code, string>();
@@ -24,6 +24,7 @@ export class Deployment {
   versionsFor(own: Code, pathname: string): readonly Code[] {
     const current = this.current.get(this.roles.get(own)!)!;
     if (current === own) return [own];
-    return pathOfUrl(pathname) === undefined ? [current, own] : [own, current];
+    const isOfSite = pathsInSite(current.packed, pathname).some((path) => current.fileAt(path) !== undefined);
+    return isOfSite || pathOfUrl(pathname) === undefined ? [current, own] : [own, current];
   }
 }

@@ -2,16 +2,30 @@
 
 type EventClass = new (type: string, init?: Readonly<Record<string, unknown>>) => Event;
 
-/** `defaults`: the fields that its events have. */
+/** `defaults`: the fields that its events have. They are read-only. */
 export function eventClass(name: string, defaults: Readonly<Record<string, unknown>>, base: EventClass = Event): EventClass {
   const fields = Object.entries(defaults);
+  let valuesOf: (event: object) => readonly unknown[];
   const type = class extends base {
+    readonly #values: readonly unknown[];
+
     constructor(type: string, init: Readonly<Record<string, unknown>> = {}) {
       super(type, init);
-      for (const [field, value] of fields)
-        (this as Record<string, unknown>)[field] = init[field] === undefined ? value : init[field];
+      this.#values = fields.map(([field, value]) => (init[field] === undefined ? value : init[field]));
+    }
+
+    static {
+      valuesOf = (event) => (#values in event ? event.#values : []);
     }
   };
+  for (const [i, [field]] of fields.entries())
+    Object.defineProperty(type.prototype, field, {
+      get(this: object) {
+        return valuesOf(this)[i];
+      },
+      enumerable: true,
+      configurable: true,
+    });
   Object.defineProperty(type.prototype, Symbol.toStringTag, { value: name });
   return Object.defineProperty(type, "name", { value: name });
 }

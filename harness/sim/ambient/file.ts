@@ -5,5 +5,5 @@ export function withFileTime(args: readonly unknown[], nowMs: () => number): rea
   const options = args[2] ?? {};
   if (args.length < 2 || Object(options) !== options) return args;
   const { type, endings, lastModified } = options as Readonly<Record<string, unknown>>;
-  return [args[0], args[1], { type, endings, lastModified: lastModified ?? nowMs() }];
+  return [args[0], args[1], { type, endings, lastModified: lastModified === undefined ? nowMs() : lastModified }];
 }

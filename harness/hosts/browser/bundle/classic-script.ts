@@ -1,6 +1,7 @@
 /** Reads a worker's script that is neither a module nor TypeScript, and finds out whether it was written for a bundler. */
 
 import { createHash } from "node:crypto";
+import { basename, join, sep } from "node:path";
 import { type AnyNode, type Program, parse } from "acorn";
 import { simple } from "acorn-walk";
 import { decodeText } from "../../common/variables.ts";
@@ -10,32 +11,33 @@ import { mapBeside } from "./built-maps.ts";
 export interface ClassicScript {
   /** The script as it is. */
   readonly plain: Extract<PackedWorker, { text: string }>;
-  /** Whether it uses `import()`, `require` or `process.env`. */
+  /** Whether it uses `import()`, or outside `public` also `require` or `process.env`. A UMD library tests for `require` first. */
   readonly needsBundler: boolean;
 }
 
 const nameOf = (node: AnyNode): string => (node.type === "Identifier" ? node.name : "");
 
-function needsBundler(program: Program): boolean {
-  const uses = new Set<"import" | "env" | "require" | "test">();
+function needsBundler(program: Program, isPublic: boolean): boolean {
+  let [imports, readsEnv, requires, isUmd] = [false, false, false, false];
   simple(program, {
-    ImportExpression: () => void uses.add("import"),
+    ImportExpression() {
+      imports = true;
+    },
     MemberExpression({ object, property }) {
-      if (nameOf(object) === "process" && nameOf(property) === "env") uses.add("env");
+      readsEnv ||= nameOf(object) === "process" && nameOf(property) === "env";
     },
     CallExpression({ callee }) {
-      if (nameOf(callee) === "require") uses.add("require");
+      requires ||= nameOf(callee) === "require";
     },
     UnaryExpression({ operator, argument }) {
-      if (operator === "typeof" && ["exports", "module", "require"].includes(nameOf(argument))) uses.add("test");
+      isUmd ||= operator === "typeof" && ["exports", "module", "require"].includes(nameOf(argument));
     },
   });
-  // A UMD library calls `require` too, but tests for CommonJS first.
-  return uses.has("import") || uses.has("env") || (uses.has("require") && !uses.has("test"));
+  return imports || (!isPublic && (readsEnv || (requires && !isUmd)));
 }
 
-/** Undefined if the file is not a valid classic script. */
-export function readClassicScript(file: string, bytes: Buffer): ClassicScript | undefined {
+/** Undefined if the file is not a valid classic script. `folders`: those whose files the site serves. */
+export function readClassicScript(file: string, bytes: Buffer, folders: readonly string[]): ClassicScript | undefined {
   if (!/\.[cm]?js$/.test(file)) return undefined;
   const text = decodeText(bytes);
   let program: Program;
@@ -44,6 +46,8 @@ export function readClassicScript(file: string, bytes: Buffer): ClassicScript | 
   } catch {
     return undefined;
   }
+  // No bundler changes the files of `public`.
+  const isPublic = folders.some((folder) => basename(folder) === "public" && file.startsWith(join(folder, sep)));
   const hash = createHash("sha256").update(text).digest("hex").slice(0, 16);
-  return { plain: { text, file, map: mapBeside(file), hash }, needsBundler: needsBundler(program) };
+  return { plain: { text, file, map: mapBeside(file), hash }, needsBundler: needsBundler(program, isPublic) };
 }

@@ -72,7 +72,7 @@ export async function bundleWorkers(
 ): Promise<Record<string, PackedWorker>> {
   const pack = async (url: string, file: string): Promise<PackedWorker> => {
     if (isOfUser(file)) reportPaths([file]);
-    const script = readClassicScript(file, readFileSync(file));
+    const script = readClassicScript(file, readFileSync(file), named.folders);
     if (script === undefined || script.needsBundler)
       return bundle(file).catch((error: unknown) => {
         if (error instanceof BundleError) return { error: error.message, hash: "" };

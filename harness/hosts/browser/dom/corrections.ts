@@ -48,9 +48,12 @@ const htmlNamespace = "http://www.w3.org/1999/xhtml";
 function parseInside(parent: Loose, html: string): Loose[] {
   const { localName, namespaceURI = htmlNamespace, ownerDocument } = parent;
   const isHtml = namespaceURI === htmlNamespace;
-  if (isHtml && /^(?:textarea|title|style)$/.test(localName)) return [html];
-  const name = !isHtml || /^(?:table|thead|tbody|tfoot|tr|colgroup)$/.test(localName) ? localName : "div";
-  return [...Object.assign(ownerDocument.createElementNS(namespaceURI, name), { innerHTML: html }).childNodes];
+  if (isHtml && /^(?:script|style)$/.test(localName)) return [html];
+  // These have entities, but no tags.
+  const innerHTML = isHtml && /^(?:textarea|title)$/.test(localName) ? html.replaceAll("<", "&lt;") : html;
+  const isSpecial = isHtml ? /^(?:table|thead|tbody|tfoot|tr|colgroup)$/.test(localName) : localName !== "foreignObject";
+  const context = isSpecial ? ownerDocument.createElementNS(namespaceURI, localName) : ownerDocument.createElement("div");
+  return [...Object.assign(context, { innerHTML }).childNodes];
 }
 
 /** The library drops inserted rows and cells, because it parses them without their parent. It also reverses nodes that it inserts after something. */

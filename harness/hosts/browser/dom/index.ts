@@ -4,7 +4,6 @@
  */
 
 import { eventClass } from "../../nodejs/events.ts";
-import { publishAccessor } from "../../nodejs/globals.ts";
 import type { PackedDocument } from "../../nodejs/modules/bundle.ts";
 import { equipDocument, type PageDocument } from "../apis/surroundings.ts";
 import type { MissingApis } from "../missing-apis.ts";
@@ -96,16 +95,8 @@ export function openDom(load: PageLoad, window: Loose, missing: MissingApis, pag
     setTimeout: (...args: unknown[]) => setTimeout(...args),
     clearTimeout: (id: unknown) => clearTimeout(id),
   });
-  const run = (text: string, file: string, map?: string): unknown => {
-    const known = new Set(Object.keys(window));
-    try {
-      return runPlainScript({ load, global: window }, text, file, "classic", map);
-    } finally {
-      // Modules see what the script has declared.
-      for (const name of Object.keys(window))
-        if (!known.has(name) && Object.getOwnPropertyDescriptor(window, name)!.get) publishAccessor(load.app, name, window);
-    }
-  };
+  const run = (text: string, file: string, map?: string): unknown =>
+    runPlainScript({ load, global: window }, text, file, "classic", map);
   const evaluate = (code: string): unknown => {
     run(`this.__handler = ${code};`, "attribute.js");
     return window.__handler;

@@ -94,8 +94,11 @@ const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();
 function classicScriptAt(code: Code, pathname: string): ClassicScript | undefined {
   const found = findFile(code, pathname);
   if (found === undefined) return undefined;
-  const file = found.path.startsWith("/app/") ? join(code.packed.root, found.path.slice("/app/".length)) : found.path;
-  return classicScripts.getOrInsertComputed(found.bytes, (bytes) => outsideProcess(() => readClassicScript(file, bytes)));
+  const { root, site } = code.packed;
+  const realPathOf = (path: string): string => (path.startsWith("/app/") ? join(root, path.slice("/app/".length)) : path);
+  return classicScripts.getOrInsertComputed(found.bytes, (bytes) =>
+    outsideProcess(() => readClassicScript(realPathOf(found.path), bytes, site?.folders.map(realPathOf) ?? [])),
+  );
 }
 
 /**

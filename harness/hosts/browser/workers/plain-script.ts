@@ -14,6 +14,7 @@ import { type Pattern, type Program, parse } from "acorn";
 import { recursive, simple } from "acorn-walk";
 import { outsideProcess } from "../../nodejs/app-process.ts";
 import { endRun, refuse } from "../../nodejs/builtins/refused.ts";
+import { publishAccessor } from "../../nodejs/globals.ts";
 import { moduleSyntax } from "../../nodejs/modules/translate.ts";
 import { noteSource } from "../../nodejs/places.ts";
 import { acceptReceiver } from "../apis/receivers.ts";
@@ -124,6 +125,8 @@ export function runPlainScript(
   const share: Share = (name, get, set, isVar) => {
     if (isVar && isOwn(name)) set(Reflect.get(global, name));
     Object.defineProperty(global, name, { get, set, configurable: true, enumerable: true });
+    // Bundles see it too.
+    publishAccessor(load.app, name, global);
   };
   return compiled.bind(names, share, refuseImport).call(type === "module" ? undefined : global);
 }

@@ -20,7 +20,7 @@ type Run = (scope: WorkerScope, type: "classic" | "module") => unknown;
 export interface WorkerScript {
   /** It differs for different code. */
   readonly hash: string;
-  /** The version of the site from which it comes. The scripts that it imports come from the same version. */
+  /** The version of the site from which it comes. */
   readonly site: Code;
   /** The URLs of the scripts that it has imported so far. */
   readonly imported: Set<string>;
@@ -44,6 +44,12 @@ function textOfData({ href }: URL): string {
   return href.slice(0, comma).endsWith(";base64") ? Buffer.from(body, "base64").toString() : body;
 }
 
+/** The version of the site from which a page or a worker gets a script now. */
+function servingVersion(load: PageLoad, url: URL, find: typeof siteScriptAt): Code {
+  const versions = load.run.deployment.versionsFor(load.site!, url.pathname);
+  return versions.find((version) => find(version, url.pathname) !== undefined) ?? load.site!;
+}
+
 function lookUp(load: PageLoad, site: Code, url: URL, find: typeof siteScriptAt): PackedWorker {
   if (url.protocol === "data:") {
     const text = textOfData(url);
@@ -57,8 +63,7 @@ function lookUp(load: PageLoad, site: Code, url: URL, find: typeof siteScriptAt)
 
 /** Ends the run without a verdict if there is no such script, since a real server may have it. */
 export function findScript(from: PageLoad, url: URL): WorkerScript {
-  const versions = from.run.deployment.versionsFor(from.site!, url.pathname);
-  const site = versions.find((version) => siteScriptAt(version, url.pathname) !== undefined) ?? from.site!;
+  const site = servingVersion(from, url, siteScriptAt);
   // The page may revoke the URL as soon as it has made the worker.
   const blob = blobAt(url);
   if (blob !== undefined) {
@@ -73,8 +78,10 @@ export function findScript(from: PageLoad, url: URL): WorkerScript {
   return { hash: packed.hash, site, imported: new Set(), load: () => run };
 }
 
-/** One argument of `importScripts`. */
+/** One argument of `importScripts`. A service worker is installed together with the scripts that it imports. */
 export function importScript(scope: WorkerScope, { site, imported }: WorkerScript, url: URL): void {
   imported.add(url.href);
-  runnerOf(lookUp(scope.load, site, url, importedScriptAt), scope.load)(scope, "classic");
+  const { load } = scope;
+  const version = load.worker!.kind === "service" ? site : servingVersion(load, url, importedScriptAt);
+  runnerOf(lookUp(load, version, url, importedScriptAt), load)(scope, "classic");
 }

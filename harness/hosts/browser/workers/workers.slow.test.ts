@@ -233,3 +233,29 @@ test("a worker has a lane, and its commits are on that of the storage", async ()
   expect(drawn).toContain("tab's worker worker.js: starts");
   expect(drawn).toContainEqual(expect.stringMatching(/^profile1: tab's worker worker\.js writes s/));
 });
+
+test.each([
+  ["public/worker.js", '"/worker.js"', "sent undefined"],
+  ["worker.js", 'new URL("./worker.js", import.meta.url)', "sent production"],
+])("%s sees what its imported script declares, and process.env only outside public", async (file, url, line) => {
+  const script = 'importScripts("/client.js"); try { send(process.env.NODE_ENV); } catch { send(undefined); }';
+  const files = { [file]: script, "public/client.js": 'function send(mode) { postMessage("sent " + mode); }' };
+  const { lines } = await runPage({ page: `new Worker(${url}).onmessage = ({ data }) => console.log(data);`, files });
+  expect(lines("tab")).toEqual([line]);
+});
+
+test("an old worker imports the new script after an upgrade", async () => {
+  const page = 'new Worker("/worker.js").onmessage = ({ data }) => console.log(data);';
+  const worker = 'setInterval(() => { importScripts("/version.js"); postMessage(version); }, 1000);';
+  const app = `import { defineApp } from "seedquake/app";
+    export default defineApp({ roles: { tab: { page: "./page.js", tabs: 2 } }, operate: () => 0 });`;
+  const files = {
+    ...{ "public/worker.js": worker, "public/version.js": 'self.version = "new";' },
+    ...{ "old/public/worker.js": `${worker} postMessage("old worker");`, "old/public/version.js": 'self.version = "old";' },
+    ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
+  };
+  const scenario = { old: { app: "./old/test.app.js" } };
+  const faults = [{ upgrade: ["tab1"], at: "1500ms" }];
+  const { timed } = await runPage({ page, files, role: { tabs: 2 }, faults, forMs: 4_000, scenario });
+  expect(timed("tab2").slice(0, 3).join()).toMatch(/^\d+ old worker,1\d{3} old,2\d{3} new$/);
+});

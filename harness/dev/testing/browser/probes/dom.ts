@@ -39,7 +39,10 @@ const calls: Readonly<Record<string, string>> = {
     "true,false,done,true",
   '((p.innerHTML = "<svg></svg>"), p.firstChild.insertAdjacentHTML("beforeend", "<g><rect/><text>a</text></g>"), [p.querySelector("g").children.length, p.querySelector("text") instanceof SVGElement])':
     "2,true",
-  '((p = document.createElement("textarea")), p.insertAdjacentHTML("beforeend", "a <b>c</b>"), p.value)': "a <b>c</b>",
+  '((p = document.createElement("textarea")), p.insertAdjacentHTML("beforeend", "a &amp; <b>c</b>"), p.value)': "a & <b>c</b>",
+  '((p.innerHTML = "<svg><foreignObject></foreignObject></svg>"), (p = p.firstChild.firstChild), p.insertAdjacentHTML("beforeend", "<input>"), p.firstChild)':
+    "[object HTMLInputElement]",
+  '(new MessageEvent("message", { data: 1 }).data = 2)': "TypeError",
   'p.insertAdjacentHTML("afterend", "a")': "NoModificationAllowedError",
   '[$("input"), $("a").toString().endsWith("/other")]': "[object HTMLInputElement],true",
   "new Notification()": "TypeError",

@@ -112,13 +112,13 @@ test("a run that needs push has no verdict", async () => {
 
 test("after an upgrade, a worker that stays passes on the new files of the site", async () => {
   const page = `${register} const text = async (url) => (await fetch(url)).text();
-    setInterval(async () => console.log(await text("/config.txt"), await text(new URL("./beside.txt", import.meta.url))), 1000);`;
+    setInterval(async () => console.log(await text("/assets/config.txt"), await text(new URL("./beside.txt", import.meta.url))), 1000);`;
   const worker = "onactivate = () => clients.claim(); onfetch = (event) => event.respondWith(fetch(event.request));";
   const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { tab: { page: "./page.js", tabs: 2 } }, operate: () => 0 });`;
   const files = {
-    ...{ "public/sw.js": worker, "public/config.txt": "new", "beside.txt": "new" },
-    ...{ "old/public/sw.js": worker, "old/public/config.txt": "old", "old/beside.txt": "old" },
+    ...{ "public/sw.js": worker, "public/assets/config.txt": "new", "beside.txt": "new" },
+    ...{ "old/public/sw.js": worker, "old/public/assets/config.txt": "old", "old/beside.txt": "old" },
     ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
   };
   const faults = [{ upgrade: ["tab1"], at: "2500ms" }];
