@@ -9,6 +9,12 @@
 import type { Code } from "../nodejs/modules/code.ts";
 import { pathOfUrl, pathsInSite } from "./bundle/urls.ts";
 
+/** Whether a bundler would put a hash into this URL. A site may also have a folder of its own that is named assets. */
+export function isBesideModule(version: Code, pathname: string): boolean {
+  const isOfSite = (path: string): boolean => version.fileAt(path) !== undefined;
+  return pathOfUrl(pathname) !== undefined && !pathsInSite(version.packed, pathname).some(isOfSite);
+}
+
 export class Deployment {
   private readonly roles = new Map<Code, string>();
   /** By role. */
@@ -24,7 +30,6 @@ export class Deployment {
   versionsFor(own: Code, pathname: string): readonly Code[] {
     const current = this.current.get(this.roles.get(own)!)!;
     if (current === own) return [own];
-    const isOfSite = pathsInSite(current.packed, pathname).some((path) => current.fileAt(path) !== undefined);
-    return isOfSite || pathOfUrl(pathname) === undefined ? [current, own] : [own, current];
+    return isBesideModule(current, pathname) ? [own, current] : [current, own];
   }
 }

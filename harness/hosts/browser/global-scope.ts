@@ -76,7 +76,7 @@ function asGlobalObject<T extends object>(target: T, load: PageLoad, missing: Mi
   const ownNames = load.worker === undefined ? namesOfPage : namesOfWorker;
   const holderOf = (name: PropertyKey): object => {
     const isShared = typeof name === "string" && !(name in target) && !hiddenNames.has(name) && !isStandard("window", name);
-    return isShared ? globalThis : target;
+    return isShared && !(name in load.scriptGlobals.lexical) ? globalThis : target;
   };
   return new Proxy(target, {
     get(_, name, receiver) {

@@ -52,7 +52,7 @@ describe("an API that a page has looked for", () => {
 describe("the globals of Node.js", () => {
   /** The classes and functions of the web that pages share with Node.js. Simulate or hide any other that a new version adds. */
   const shared = `Blob ByteLengthQueuingStrategy CompressionStream CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException
-    DecompressionStream Event File FormData Headers Performance PerformanceEntry PerformanceMark PerformanceMeasure
+    DecompressionStream Event FormData Headers Performance PerformanceEntry PerformanceMark PerformanceMeasure
     ReadableByteStreamController ReadableStream ReadableStreamBYOBReader ReadableStreamBYOBRequest ReadableStreamDefaultController
     ReadableStreamDefaultReader Response SubtleCrypto TextDecoder TextDecoderStream TextEncoder TextEncoderStream TransformStream
     TransformStreamDefaultController URL URLSearchParams WritableStream WritableStreamDefaultController WritableStreamDefaultWriter

@@ -19,6 +19,7 @@ import { callerMark, callersNow, followLines, isInPackage, lineNow } from "../no
 import type { BrowserRun } from "./browser-run.ts";
 import { contentsOf, describeFirstWrite, describeNote } from "./indexeddb/notes.ts";
 import type { Neighbour, Profile, TabSlot } from "./profile.ts";
+import { ScriptGlobals } from "./script-globals.ts";
 import type { StorageNote, TabEnding, WorkerIdentity } from "./tab.ts";
 
 /** This many tasks in a row take no time, and each further one takes 1 ms. Otherwise a page that polls by messages would stop the clock. */
@@ -51,6 +52,7 @@ export class PageLoad implements Neighbour {
   isUnloaded = false;
   /** The bundle of the page, with its workers. A worker has that of the page which has named its script. */
   site: Code | undefined;
+  readonly scriptGlobals = new ScriptGlobals();
   /** Set if a service worker gets the request for this page, whose script waits until then. */
   navigation: Promise<void> | undefined;
   /** Gets an error that a worker of this scope has not handled, and calls `report` unless this scope handles it. */

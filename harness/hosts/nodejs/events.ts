@@ -6,7 +6,8 @@ type EventClass = new (type: string, init?: Readonly<Record<string, unknown>>) =
 export function eventClass(name: string, defaults: Readonly<Record<string, unknown>>, base: EventClass = Event): EventClass {
   const fields = Object.entries(defaults);
   let valuesOf: (event: object) => readonly unknown[];
-  const type = class extends base {
+  // V8 shows this name in its errors, although the class gets another below.
+  const type = class PlatformEvent extends base {
     readonly #values: readonly unknown[];
 
     constructor(type: string, init: Readonly<Record<string, unknown>> = {}) {
@@ -15,7 +16,7 @@ export function eventClass(name: string, defaults: Readonly<Record<string, unkno
     }
 
     static {
-      valuesOf = (event) => (#values in event ? event.#values : []);
+      valuesOf = (event) => (event as InstanceType<typeof type>).#values;
     }
   };
   for (const [i, [field]] of fields.entries())

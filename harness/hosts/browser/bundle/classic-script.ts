@@ -11,29 +11,24 @@ import { mapBeside } from "./built-maps.ts";
 export interface ClassicScript {
   /** The script as it is. */
   readonly plain: Extract<PackedWorker, { text: string }>;
-  /** Whether it uses `import()`, or outside `public` also `require` or `process.env`. A UMD library tests for `require` first. */
+  /** Whether it uses `import()`, or outside `public` also `require` or `process.env` without testing for them. */
   readonly needsBundler: boolean;
 }
 
 const nameOf = (node: AnyNode): string => (node.type === "Identifier" ? node.name : "");
 
 function needsBundler(program: Program, isPublic: boolean): boolean {
-  let [imports, readsEnv, requires, isUmd] = [false, false, false, false];
+  const [used, tested] = [new Set<string>(), new Set<string>()];
   simple(program, {
-    ImportExpression() {
-      imports = true;
-    },
-    MemberExpression({ object, property }) {
-      readsEnv ||= nameOf(object) === "process" && nameOf(property) === "env";
-    },
-    CallExpression({ callee }) {
-      requires ||= nameOf(callee) === "require";
-    },
-    UnaryExpression({ operator, argument }) {
-      isUmd ||= operator === "typeof" && ["exports", "module", "require"].includes(nameOf(argument));
-    },
+    ImportExpression: () => void used.add("import()"),
+    MemberExpression: ({ object, property }) => void used.add(`${nameOf(object)}.${nameOf(property)}`),
+    CallExpression: ({ callee }) => void used.add(`${nameOf(callee)}()`),
+    UnaryExpression: ({ operator, argument }) => void (operator === "typeof" && tested.add(nameOf(argument))),
   });
-  return imports || (!isPublic && (readsEnv || (requires && !isUmd)));
+  // A script that imports others must share its declarations with them.
+  if (used.has("import()")) return !used.has("importScripts()") && !used.has("self.importScripts");
+  const isUmd = ["exports", "module", "require"].some((name) => tested.has(name));
+  return !isPublic && ((used.has("process.env") && !tested.has("process")) || (used.has("require()") && !isUmd));
 }
 
 /** Undefined if the file is not a valid classic script. `folders`: those whose files the site serves. */

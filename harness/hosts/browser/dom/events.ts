@@ -8,6 +8,7 @@
 
 import { defineHandlers } from "../../nodejs/events.ts";
 import { adoptTargets, dispatchAlong, entryOf } from "../apis/events.ts";
+import { createFieldGuard } from "./event-fields.ts";
 import { intercept, type Library, type Loose } from "./library.ts";
 
 /** Returns the value of an expression in the page. */
@@ -39,11 +40,24 @@ function forwardHandlers({ inner, keys }: Library, window: Loose, evaluate: Eval
   });
 }
 
+/** Makes the library use the page's window as the target of its own window's events. */
+function joinWindow({ inner, keys }: Library, window: Loose, guardFields: (event: Event) => void): void {
+  // The simulation fires the events of loading itself.
+  inner[keys.readyStateManager].destroy();
+  const { dispatchEvent, addEventListener, removeEventListener, reportError } = window;
+  Object.assign(inner, { addEventListener, removeEventListener, [keys.dispatchError]: reportError });
+  inner.dispatchEvent = (event: Event): boolean => {
+    guardFields(event);
+    return event.type === "load" || dispatchEvent(event);
+  };
+}
+
 /** `base`: what the nodes inherit from. */
 export function joinEvents(library: Library, window: Loose, base: object, evaluate: Evaluate): void {
   const { inner, keys, targetPrototype } = library;
   const { document } = inner;
   const identify = (target: Loose): Loose => target[keys.proxy] ?? target;
+  const guardFields = createFieldGuard(library);
   let [current, finished]: (Event | undefined)[] = [];
 
   function parentOf(target: Loose, event: Event): Loose {
@@ -84,6 +98,7 @@ export function joinEvents(library: Library, window: Loose, base: object, evalua
   delete targetPrototype.detachEvent;
   targetPrototype.dispatchEvent = function (this: Loose, event: Event): boolean {
     if (event === finished) return true;
+    guardFields(event);
     const path = pathOf(this, Object(event));
     const entries = path.map(entryOf);
     const handler = `on${event?.type}`;
@@ -109,9 +124,5 @@ export function joinEvents(library: Library, window: Loose, base: object, evalua
   );
   forwardHandlers(library, window, evaluate);
   Object.defineProperty(window, "event", { get: () => current, configurable: true });
-  // The simulation fires the events of loading itself.
-  inner[keys.readyStateManager].destroy();
-  const { dispatchEvent, addEventListener, removeEventListener, reportError } = window;
-  Object.assign(inner, { addEventListener, removeEventListener, [keys.dispatchError]: reportError });
-  inner.dispatchEvent = (event: Event) => event.type === "load" || dispatchEvent(event);
+  joinWindow(library, window, guardFields);
 }

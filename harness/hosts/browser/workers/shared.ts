@@ -3,6 +3,7 @@
 import { defineHandlers } from "../../nodejs/events.ts";
 import { dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import { openChannel, unpack } from "../apis/ports.ts";
+import { isBesideModule } from "../deployment.ts";
 import type { PageLoad } from "../page-load.ts";
 import { readArguments } from "./constructors.ts";
 import { findScript } from "./scripts.ts";
@@ -21,7 +22,7 @@ class SharedWorkers {
   join(load: PageLoad, given: Pick<WorkerOptions, "url" | "name" | "type">): WorkerThread | undefined {
     const script = findScript(load, given.url);
     // A bundler puts a hash into the name of the file, so a page of a new version gets a worker of its own.
-    const key = JSON.stringify([given.url.href, given.name, given.url.pathname.startsWith("/assets/") && script.hash]);
+    const key = JSON.stringify([given.url.href, given.name, isBesideModule(script.site, given.url.pathname) && script.hash]);
     if (!this.running.has(key)) {
       const thread: WorkerThread = new WorkerThread(load, {
         ...given,

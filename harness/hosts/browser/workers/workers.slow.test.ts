@@ -259,3 +259,12 @@ test("an old worker imports the new script after an upgrade", async () => {
   const { timed } = await runPage({ page, files, role: { tabs: 2 }, faults, forMs: 4_000, scenario });
   expect(timed("tab2").slice(0, 3).join()).toMatch(/^\d+ old worker,1\d{3} old,2\d{3} new$/);
 });
+
+test.each(['const later = () => import("./a.js");', 'const isTest = typeof process !== "undefined" && process.env.TEST;'])(
+  "an imported script sees the variables of a worker with %s",
+  async (line) => {
+    const files = { "worker.js": `${line} var id = 7; importScripts("/client.js");`, "public/client.js": "postMessage(id);" };
+    const { lines } = await runPage({ page: `${start("worker.js", "{}")}.onmessage = ({ data }) => console.log(data);`, files });
+    expect(lines("tab")).toEqual(["7"]);
+  },
+);

@@ -45,6 +45,8 @@ const calls: Readonly<Record<string, string>> = {
   '(new MessageEvent("message", { data: 1 }).data = 2)': "TypeError",
   'p.insertAdjacentHTML("afterend", "a")': "NoModificationAllowedError",
   '[$("input"), $("a").toString().endsWith("/other")]': "[object HTMLInputElement],true",
+  '(p.dispatchEvent((p.event = new KeyboardEvent("keydown", { key: "A" }))), (p.event.key = "a"))': "TypeError",
+  '[fromFile, window.fromFile, "fromFile" in window, window.total, bump(), total, label()]': "loading,,false,6,7,7,second",
   "new Notification()": "TypeError",
   'new Notification("a", { actions: [{ action: "b", title: "c" }] })': "TypeError",
   'new Notification("a", { renotify: true })': "TypeError",
@@ -77,6 +79,10 @@ export const domFiles: Readonly<Record<string, string>> = {
       <script>var fromInline = document.readyState; function greet(text) { console.log("attribute", text); }</script>
       <script defer src="/deferred.js"></script>
       <script src="/classic.js"></script>
+      <script>var total = 1; function bump() { return ++total; } function word() { return "first"; } function label() { return word(); }</script>
+      <script>"use strict"; var total, { step } = { step: 2 }; for (var n of [step, 3]) total += n; function word() { return "second"; }</script>
+      <script>addEventListener("error", (event) => (event.preventDefault(), console.log("clash", event.error.name)), { once: true });</script>
+      <script>console.log("never"); const total = 0;</script>
       <script id="head">console.log("head", String(document.body), document.currentScript.id);</script>
       <script type="application/json">{ "isData": true }</script>
       <script type="module">console.log("inline module", (function () { return this; })() === undefined);</script>
@@ -158,6 +164,7 @@ export const domFiles: Readonly<Record<string, string>> = {
 export const domLines: readonly string[] = [
   "bare true true",
   "method TypeError",
+  "clash SyntaxError",
   "head null head",
   "deferred p,null interactive hr",
   "inline module true",
