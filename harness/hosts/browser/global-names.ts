@@ -57,6 +57,15 @@ export const workerGlobals: readonly string[] = [
   ...["importScripts", "close", "FileReaderSync"],
 ];
 
+/** What no script of a page can declare, except with `var`. */
+export const reservedGlobals: readonly string[] = ["window", "top", "document", "location"];
+
+/** The globals that cannot be assigned. */
+export const readOnlyGlobals: readonly string[] = [
+  ...["window", "top", "document", "history", "closed", "customElements", "localStorage", "sessionStorage"],
+  ...["navigator", "indexedDB", "caches", "crypto", "isSecureContext", "crossOriginIsolated"],
+];
+
 /** The events for which a window has an attribute such as `onload`, apart from `error`. */
 export const windowEvents: readonly string[] = [
   ...["beforeunload", "blur", "focus", "load", "message", "messageerror", "offline", "online"],

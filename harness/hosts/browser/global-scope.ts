@@ -16,7 +16,7 @@ import { createNavigator } from "./apis/surroundings.ts";
 import { createTimers } from "./apis/timers.ts";
 import type { ScriptHost } from "./bundle/run.ts";
 import { createCaches } from "./caches/index.ts";
-import { hiddenGlobals, pageGlobals, sharedWithNode, storageGlobals, workerGlobals } from "./global-names.ts";
+import { hiddenGlobals, pageGlobals, readOnlyGlobals, sharedWithNode, storageGlobals, workerGlobals } from "./global-names.ts";
 import { ProfileDatabases } from "./indexeddb/databases.ts";
 import { MissingApis } from "./missing-apis.ts";
 import { createEventSource } from "./network/event-source.ts";
@@ -92,7 +92,8 @@ function asGlobalObject<T extends object>(target: T, load: PageLoad, missing: Mi
     },
     defineProperty(_, name, descriptor) {
       if (!Reflect.defineProperty(target, name, descriptor)) return false;
-      if (typeof name !== "string" || !("value" in descriptor)) return true;
+      // A script's `let` hides a property of the same name.
+      if (typeof name !== "string" || !("value" in descriptor) || name in load.scriptGlobals.lexical) return true;
       if (ownNames.has(name)) bindings.set(name, descriptor.value);
       else publish(load.app, name, descriptor.value);
       return true;
@@ -144,6 +145,11 @@ function commonGlobals(load: PageLoad, node: Runtime, global: PageTarget, missin
   return { globals, closeSockets: closeAll };
 }
 
+/** Call it when a global object is complete. As in a browser, a page can still replace these with `Object.defineProperty`. */
+export function protectGlobals(target: object): void {
+  for (const name of readOnlyGlobals) if (Object.hasOwn(target, name)) Object.defineProperty(target, name, { writable: false });
+}
+
 /** Makes `target` the global object of a page or a worker. `node`: the runtime of its process as a Node.js program. */
 export function openScope<T extends PageTarget>(load: PageLoad, node: Runtime, target: T): GlobalScope<T> {
   const missing = new MissingApis(load.app, load.worker !== undefined);
@@ -155,11 +161,14 @@ export function openScope<T extends PageTarget>(load: PageLoad, node: Runtime, t
   allowBlobUrls(load.app, load.url.origin);
   setRedirectBase(load.app, load.url);
   node.proc.showsWarningsOfNode = false;
+  const { lexical } = load.scriptGlobals;
   const scriptHost: ScriptHost = {
     proc: node.proc,
     builtin: node.builtin,
     // As in webpack, `global` is a variable of each module, but no property of the global object.
-    variables: Object.assign(Object.create(target) as object, { global }),
+    variables: new Proxy(Object.assign(Object.create(target) as object, { global }), {
+      get: (variables, name) => Reflect.get(name in lexical ? lexical : variables, name),
+    }),
     origin: load.url.origin,
     queueTask: (work) => load.post("page", work),
     rebindWith: (rebind) => bindings.add(rebind),

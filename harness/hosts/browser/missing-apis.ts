@@ -7,6 +7,7 @@
 import { recordObservation } from "../machine/observed.ts";
 import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
 import { endAfterRefusal } from "../nodejs/builtins/refused.ts";
+import { readPublished, writePublished } from "../nodejs/globals.ts";
 import { type AbsentApi, noteAbsentRead } from "../nodejs/lacking.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { lineOfError } from "../nodejs/places.ts";
@@ -53,15 +54,16 @@ const ofProcess = new WeakMap<AppProcess, MissingApis>();
 
 /** The running page's own value for a missing global, such as a polyfill. Without one, the read is noted. */
 function readGlobal(proc: AppProcess, name: string): unknown {
-  const own = proc.published.get(name);
+  const own = readPublished(proc, name);
   if (own === undefined) ofProcess.get(proc)?.noteRead("window", name);
   return own;
 }
 
-/** The running process, if it is a page and this is a standard global. */
-function pageLacking(name: PropertyKey): AppProcess | undefined {
+/** The running process, if it is a page and this is a standard global or one of its own. Other pages and workers must not see the latter. */
+function pageWithGlobal(name: PropertyKey): AppProcess | undefined {
   const proc = currentProcess();
-  return proc !== undefined && typeof name === "string" && ofProcess.has(proc) && isStandard("window", name) ? proc : undefined;
+  if (proc === undefined || typeof name !== "string" || !ofProcess.has(proc)) return undefined;
+  return proc.published.has(name) || isStandard("window", name) ? proc : undefined;
 }
 
 /** In a page with a DOM, a name that is no other global variable is that of an element. */
@@ -78,17 +80,20 @@ export function watchMissingGlobals(): void {
   const prototype = Object.getPrototypeOf(globalThis) as object;
   const base = Object.getPrototypeOf(prototype) as object;
   const storage = takeFromGlobal(storageGlobals);
-  const holderOf = (name: PropertyKey): object => (Object.hasOwn(storage, name) ? (ownOfWorker() ?? storage) : base);
+  const holderOf = (name: PropertyKey): object => (Object.hasOwn(storage, name) && !isWorkerRunning() ? storage : base);
   const watcher = new Proxy(base, {
-    has: (_, name) => name in holderOf(name) || pageLacking(name) !== undefined || elementNamed(name) !== undefined,
+    has: (_, name) => name in holderOf(name) || pageWithGlobal(name) !== undefined || elementNamed(name) !== undefined,
     get(_, name, receiver) {
-      const proc = pageLacking(name);
+      const proc = pageWithGlobal(name);
       return proc === undefined
         ? (Reflect.get(holderOf(name), name, receiver) ?? elementNamed(name))
         : readGlobal(proc, String(name));
     },
-    set: (_, name, value, receiver) =>
-      pageLacking(name)?.published.set(name, value) !== undefined || Reflect.set(holderOf(name), name, value, receiver),
+    set(_, name, value, receiver) {
+      const proc = pageWithGlobal(name);
+      writePublished(proc, name, value);
+      return proc !== undefined || Reflect.set(holderOf(name), name, value, receiver);
+    },
   });
   Object.setPrototypeOf(prototype, watcher);
   afterRun(() => Object.setPrototypeOf(prototype, base));
@@ -107,10 +112,9 @@ function takeFromGlobal(names: readonly string[]): object {
   return taken;
 }
 
-/** If a worker is running: the globals that it has defined itself, such as polyfills. */
-function ownOfWorker(): object | undefined {
+function isWorkerRunning(): boolean {
   const proc = currentProcess();
-  return proc !== undefined && ofProcess.get(proc)?.isOfWorker === true ? Object.fromEntries(proc.published) : undefined;
+  return proc !== undefined && ofProcess.get(proc)?.isOfWorker === true;
 }
 
 /** For a global that Node.js has, so that V8 never reaches the proxy. */
@@ -120,10 +124,10 @@ function hideFromPages(name: string): void {
   Object.defineProperty(globalThis, name, {
     configurable: true,
     get() {
-      const proc = pageLacking(name);
-      return proc === undefined ? (currentProcess()?.published.get(name) ?? usual) : readGlobal(proc, name);
+      const proc = pageWithGlobal(name);
+      return proc === undefined ? (readPublished(currentProcess(), name) ?? usual) : readGlobal(proc, name);
     },
-    set: (value: unknown) => void currentProcess()?.published.set(name, value),
+    set: (value: unknown) => writePublished(currentProcess(), name, value),
   });
   afterRun(() => Object.defineProperty(globalThis, name, before));
 }

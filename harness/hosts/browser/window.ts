@@ -10,7 +10,7 @@ import { createWebStorage } from "./apis/web-storage.ts";
 import type { ScriptHost } from "./bundle/run.ts";
 import { openDom } from "./dom/index.ts";
 import { windowEvents } from "./global-names.ts";
-import { defineErrorHandler, openScope } from "./global-scope.ts";
+import { defineErrorHandler, openScope, protectGlobals } from "./global-scope.ts";
 import { handleErrors } from "./page-errors.ts";
 import type { PageLoad } from "./page-load.ts";
 import { createSharedWorker } from "./workers/shared.ts";
@@ -78,6 +78,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
       set: (href) => Object.assign(location, { href }),
       enumerable: true,
     });
+  protectGlobals(target);
   handleErrors(load, window, missing);
   const { BeforeUnloadEvent, PageTransitionEvent } = eventClasses;
   const types = { beforeunload: BeforeUnloadEvent, pagehide: PageTransitionEvent, unload: Event };

@@ -32,17 +32,20 @@ export function publish(proc: AppProcess, name: PropertyKey, value: unknown): vo
   published.add(name);
   Object.defineProperty(globalThis, name, {
     configurable: true,
-    get() {
-      const own = currentProcess()?.published.get(name);
-      return own instanceof Forwarded ? (Reflect.get(own.holder, name) as unknown) : own;
-    },
-    set(next: unknown) {
-      const own = currentProcess()?.published;
-      const before = own?.get(name);
-      if (before instanceof Forwarded) Reflect.set(before.holder, name, next);
-      else own?.set(name, next);
-    },
+    get: () => readPublished(currentProcess(), name),
+    set: (next: unknown) => writePublished(currentProcess(), name, next),
   });
+}
+
+export function readPublished(proc: AppProcess | undefined, name: PropertyKey): unknown {
+  const own = proc?.published.get(name);
+  return own instanceof Forwarded ? Reflect.get(own.holder, name) : own;
+}
+
+export function writePublished(proc: AppProcess | undefined, name: PropertyKey, value: unknown): void {
+  const before = proc?.published.get(name);
+  if (before instanceof Forwarded) Reflect.set(before.holder, name, value);
+  else proc?.published.set(name, value);
 }
 
 /** The value of a global variable that is an accessor of `holder`. */
@@ -56,13 +59,13 @@ class Forwarded {
 
 /** Like `publish`, for an accessor of the program's globalThis. */
 export function publishAccessor(proc: AppProcess, name: string, holder: object): void {
-  if (published.has(name) || !(name in globalThis)) publish(proc, name, new Forwarded(holder));
+  publish(proc, name, new Forwarded(holder));
 }
 
 const absentNames: ReadonlySet<string> = new Set(absentGlobals.map(({ name }) => name));
 
 /** What the running process has under the name of an absent global: its own polyfill, or what its host provides. */
-const ownValue = (proc: AppProcess, name: string): unknown => proc.published.get(name) ?? proc.globals[name];
+const ownValue = (proc: AppProcess, name: string): unknown => readPublished(proc, name) ?? proc.globals[name];
 
 /** Whether the running process finds a value under this name in the real global object. */
 export function hasGlobal(name: string): boolean {

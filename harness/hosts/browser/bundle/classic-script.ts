@@ -26,7 +26,7 @@ function needsBundler(program: Program, isPublic: boolean): boolean {
     UnaryExpression: ({ operator, argument }) => void (operator === "typeof" && tested.add(nameOf(argument))),
   });
   // A script that imports others must share its declarations with them.
-  if (used.has("import()")) return !used.has("importScripts()") && !used.has("self.importScripts");
+  if (used.has("import()") && !used.has("importScripts()") && !used.has("self.importScripts")) return true;
   const isUmd = ["exports", "module", "require"].some((name) => tested.has(name));
   return !isPublic && ((used.has("process.env") && !tested.has("process")) || (used.has("require()") && !isUmd));
 }

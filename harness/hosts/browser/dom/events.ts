@@ -8,7 +8,7 @@
 
 import { defineHandlers } from "../../nodejs/events.ts";
 import { adoptTargets, dispatchAlong, entryOf } from "../apis/events.ts";
-import { createFieldGuard } from "./event-fields.ts";
+import { guardEventFields } from "./event-fields.ts";
 import { intercept, type Library, type Loose } from "./library.ts";
 
 /** Returns the value of an expression in the page. */
@@ -57,7 +57,7 @@ export function joinEvents(library: Library, window: Loose, base: object, evalua
   const { inner, keys, targetPrototype } = library;
   const { document } = inner;
   const identify = (target: Loose): Loose => target[keys.proxy] ?? target;
-  const guardFields = createFieldGuard(library);
+  const guardFields = guardEventFields(library);
   let [current, finished]: (Event | undefined)[] = [];
 
   function parentOf(target: Loose, event: Event): Loose {
@@ -123,6 +123,7 @@ export function joinEvents(library: Library, window: Loose, base: object, evalua
     handlerNamesOf(inner).filter((name) => !(`on${name}` in window)),
   );
   forwardHandlers(library, window, evaluate);
-  Object.defineProperty(window, "event", { get: () => current, configurable: true });
+  const replaceEvent = (value: unknown): void => Object.defineProperty(window, "event", { value, writable: true });
+  Object.defineProperty(window, "event", { get: () => current, set: replaceEvent, configurable: true });
   joinWindow(library, window, guardFields);
 }

@@ -1,15 +1,30 @@
-/** Finds the global names that a classic script declares, and rewrites the script so that it shares a `var` with earlier scripts. */
+/** Finds the global names that a classic script declares, and the edits with which it shares those of earlier scripts. */
 
-import type { AnyNode, Pattern, Program, VariableDeclaration } from "acorn";
-import { base, recursive } from "acorn-walk";
+import type {
+  AnyNode,
+  ForInStatement,
+  ForOfStatement,
+  ForStatement,
+  Identifier,
+  Pattern,
+  Program,
+  VariableDeclaration,
+} from "acorn";
+import { base, recursive, type WalkerCallback } from "acorn-walk";
 
 /** "lexical" is `let`, `const` or `class`. Such a name is global, but it is not a property of the global object. */
 export type DeclarationKind = "var" | "function" | "lexical";
 
+type Loop = ForStatement | ForInStatement | ForOfStatement;
+
+export type Edit = readonly [start: number, end: number, text: string];
+
 export interface Declarations {
   readonly kinds: ReadonlyMap<string, DeclarationKind>;
-  /** Where each global `var` statement begins, and the three characters that turn it into assignments. */
-  readonly varKeywords: readonly (readonly [start: number, replacement: string])[];
+  /** They turn each global `var` statement into assignments. */
+  readonly varEdits: readonly Edit[];
+  /** The name of each global function, where it is declared. */
+  readonly functions: readonly Identifier[];
 }
 
 function namesIn(pattern: Pattern | null): string[] {
@@ -29,32 +44,44 @@ function namesIn(pattern: Pattern | null): string[] {
   }
 }
 
-export function declarationsOf(program: Program): Declarations {
+/** `loop`: the statement in whose head it stands. */
+function toAssignments({ start, end }: VariableDeclaration, loop: AnyNode | undefined, text: string): Edit[] {
+  // The comma lets a statement begin with a pattern, as in `0, { a } = b`.
+  const keyword: Edit = [start, start + "var".length, loop === undefined || loop.type === "ForStatement" ? "0, " : "   "];
+  // Without a semicolon, a parenthesis on the next line would call the last name.
+  return loop === undefined && text[end - 1] !== ";" ? [keyword, [end, end, ";"]] : [keyword];
+}
+
+export function declarationsOf(program: Program, text: string, isStrict: boolean): Declarations {
   const kinds = new Map<string, DeclarationKind>();
-  const statements: VariableDeclaration[] = [];
-  const loopVariables = new Set<AnyNode>();
-  recursive(program, undefined, {
-    Function() {},
-    Class() {},
-    ForInStatement(node, state, visit) {
-      loopVariables.add(node.left);
-      base.ForInStatement!(node, state, visit);
-    },
-    ForOfStatement(node, state, visit) {
-      loopVariables.add(node.left);
-      base.ForOfStatement!(node, state, visit);
-    },
+  const varEdits: Edit[] = [];
+  const loops = new Map<unknown, AnyNode>();
+  const noteLoop = (node: Loop, state: undefined, visit: WalkerCallback<undefined>): void => {
+    loops.set(node.type === "ForStatement" ? node.init : node.left, node);
+    base[node.type]!(node as never, state, visit);
+  };
+  recursive<undefined>(program, undefined, {
+    ...{ ForStatement: noteLoop, ForInStatement: noteLoop, ForOfStatement: noteLoop, Function() {}, Class() {} },
+    // In code that is not strict, a function in a block is also a variable.
+    FunctionDeclaration: ({ id }) => void (isStrict || kinds.getOrInsert(id!.name, "var")),
     VariableDeclaration(node) {
-      if (node.kind === "var") statements.push(node);
+      if (node.kind === "var") varEdits.push(...toAssignments(node, loops.get(node), text));
       else if (!program.body.includes(node)) return;
       for (const name of node.declarations.flatMap(({ id }) => namesIn(id)))
         kinds.set(name, node.kind === "var" ? "var" : "lexical");
     },
   });
-  for (const node of program.body) {
-    if (node.type === "FunctionDeclaration") kinds.set(node.id.name, "function");
-    if (node.type === "ClassDeclaration") kinds.set(node.id.name, "lexical");
+  const functions = program.body.flatMap((node) => (node.type === "FunctionDeclaration" ? node.id : []));
+  for (const { name } of functions) kinds.set(name, "function");
+  for (const node of program.body) if (node.type === "ClassDeclaration") kinds.set(node.id.name, "lexical");
+  return { kinds, varEdits, functions };
+}
+
+export function applyEdits(text: string, edits: readonly Edit[]): string {
+  let [result, last] = ["", 0];
+  for (const [start, end, replacement] of edits.toSorted((a, b) => a[0] - b[0] || a[1] - b[1])) {
+    result += text.slice(last, start) + replacement;
+    last = end;
   }
-  // The comma lets a statement begin with a pattern, as in `0, { a } = b`.
-  return { kinds, varKeywords: statements.map((node) => [node.start, loopVariables.has(node) ? "   " : "0, "]) };
+  return result + text.slice(last);
 }

@@ -6,8 +6,8 @@
  *
  *   with (names) return function () { __share("count", () => count, (value) => count = value); var count = 0; }
  *
- * `names` has the globals, and each name that the script assigns without declaring it. If a `var` names a global that exists already, the script
- * must not get a variable of its own. Its `var` statements then become assignments, and only its new names are declared.
+ * `names` has the globals, and each name that the script assigns without declaring it. If it declares a global that exists already, the script
+ * must not get a variable of its own. Its `var` statements then become assignments, and such a function is declared under another name.
  */
 
 import { compileFunction } from "node:vm";
@@ -19,10 +19,10 @@ import { publishAccessor } from "../../nodejs/globals.ts";
 import { moduleSyntax } from "../../nodejs/modules/translate.ts";
 import { noteSource } from "../../nodejs/places.ts";
 import { acceptReceiver } from "../apis/receivers.ts";
-import { hiddenGlobals } from "../global-names.ts";
+import { hiddenGlobals, reservedGlobals } from "../global-names.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { Accessor } from "../script-globals.ts";
-import { type Declarations, declarationsOf } from "./declarations.ts";
+import { applyEdits, type DeclarationKind, type Declarations, declarationsOf, type Edit } from "./declarations.ts";
 
 type Share = (name: string, get: Accessor["get"], set: Accessor["set"]) => void;
 type Bind = (names: object, share: Share, load: typeof refuseImport) => () => unknown;
@@ -35,13 +35,14 @@ interface Parsed extends Declarations {
   readonly assigned: ReadonlySet<string>;
   /** Where each `import()` begins. */
   readonly imports: readonly number[];
-  /** By the list of its `var` names that exist already. */
+  /** By the list of its names that are global already. */
   readonly compiled: Map<string, Bind>;
 }
 
 /** By the type, the file and the text. A page may write new code in every run, so only so many are kept. */
 const known = new Map<string, Parsed>();
 const maxKnown = 200;
+const ownPrefix = "__own_";
 
 async function refuseImport(url: unknown): Promise<never> {
   refuse(`a classic script imports ${JSON.stringify(String(url))}, which the simulated browser can do only in a module`);
@@ -57,32 +58,29 @@ function parseScript(text: string, file: string, isModule: boolean, map: string 
     ImportExpression: ({ start }) => void imports.push(start),
   });
   noteSource(file, text, map);
-  const declarations = isModule ? { kinds: new Map(), varKeywords: [] } : declarationsOf(program);
+  const declarations = isModule ? { kinds: new Map(), varEdits: [], functions: [] } : declarationsOf(program, text, isStrict);
   return { ...declarations, text, file, isModule, isStrict, assigned, imports, compiled: new Map() };
 }
 
-/** Each replacement is as long as the keyword that it replaces, so no column moves. */
-function replaceKeywords(text: string, replacements: Declarations["varKeywords"]): string {
-  let [result, end] = ["", 0];
-  for (const [start, replacement] of replacements.toSorted(([a], [b]) => a - b)) {
-    result += text.slice(end, start) + replacement;
-    end = start + replacement.length;
-  }
-  return result + text.slice(end);
+/** The statements that make a declared name global, before the script's own code runs. */
+function shareStatements(name: string, kind: DeclarationKind, exists: boolean): string {
+  if (!exists)
+    return `${kind === "var" ? `var ${name};` : ""} __share("${name}", () => ${name}, (__value) => { ${name} = __value; });`;
+  return kind === "function" ? `${name} = Object.defineProperty(${ownPrefix}${name}, "name", { value: "${name}" });` : "";
 }
 
-/** `existing`: the names of its `var` statements that are global already. */
-function compile({ text, file, isModule, isStrict, kinds, varKeywords, imports }: Parsed, existing: readonly string[]): Bind {
-  const shares = [...kinds]
-    .filter(([name]) => !existing.includes(name))
-    .map(
-      ([name, kind]) =>
-        `${kind === "var" ? `var ${name};` : ""} __share("${name}", () => ${name}, (__value) => { ${name} = __value; });`,
-    );
+/** `existing`: the names that it declares, and that are global already. */
+function compile(script: Parsed, existing: readonly string[]): Bind {
+  const { text, file, isModule, isStrict, kinds, varEdits, functions, imports } = script;
+  const shares = [...kinds].map(([name, kind]) => shareStatements(name, kind, existing.includes(name)));
   const head = `with (__names) return ${isModule ? "async " : ""}function () { ${isStrict ? '"use strict";' : ""} ${shares.join(" ")}`;
-  const loads = imports.map((start) => [start, "__load"] as const);
-  const body = replaceKeywords(text, existing.length === 0 ? loads : [...loads, ...varKeywords]).replace(/^#!/, "//");
-  return compileFunction(`${head}\n${body}\n};`, ["__names", "__share", "__load"], { filename: file, lineOffset: -1 }) as Bind;
+  const body = applyEdits(text, [
+    ...imports.map((start): Edit => [start, start + "import".length, "__load"]),
+    ...(existing.length === 0 ? [] : varEdits),
+    ...functions.filter(({ name }) => existing.includes(name)).map(({ start }): Edit => [start, start, ownPrefix]),
+  ]);
+  const code = `${head}\n${body.replace(/^#!/, "//")}\n};`;
+  return compileFunction(code, ["__names", "__share", "__load"], { filename: file, lineOffset: -1 }) as Bind;
 }
 
 /** `file`: its name in stack traces. `map`: its source map, as JSON. */
@@ -99,9 +97,12 @@ export function runPlainScript(
   const script = known.get(key) ?? outsideProcess(() => parseScript(text, file, type === "module", map));
   if (known.size < maxKnown) known.set(key, script);
   const { app, scriptGlobals } = load;
-  scriptGlobals.check(script.kinds);
+  scriptGlobals.check(script.kinds, load.worker === undefined ? reservedGlobals : []);
   const isOwn = (name: string): boolean => Object.hasOwn(global, name) || name in Object.getPrototypeOf(global);
-  const existing = [...script.kinds].flatMap(([name, kind]) => (kind === "var" && isOwn(name) ? name : []));
+  // A function replaces a global of the browser, whereas a `var` only assigns it.
+  const existing = [...script.kinds].flatMap(([name, kind]) =>
+    (kind === "var" ? isOwn(name) : scriptGlobals.properties.has(name)) ? name : [],
+  );
   const bind = script.compiled.getOrInsertComputed(existing.join(), () => outsideProcess(() => compile(script, existing)));
   const holderOf = (name: PropertyKey): object => (name in scriptGlobals.lexical ? scriptGlobals.lexical : global);
   const isGlobal = (name: string): boolean =>

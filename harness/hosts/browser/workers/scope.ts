@@ -3,7 +3,7 @@
 import { defineHandlers } from "../../nodejs/events.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { PageTarget } from "../apis/events.ts";
-import { defineErrorHandler, openScope } from "../global-scope.ts";
+import { defineErrorHandler, openScope, protectGlobals } from "../global-scope.ts";
 import { handleErrors } from "../page-errors.ts";
 import type { WorkerLoad, WorkerScope } from "./load.ts";
 import { importScript } from "./scripts.ts";
@@ -52,6 +52,7 @@ export function openWorkerScope(load: WorkerLoad, node: Runtime, options: Worker
       }
     },
   });
+  protectGlobals(target);
   handleErrors(load, global, missing, options.forwardError);
   return scope;
 }

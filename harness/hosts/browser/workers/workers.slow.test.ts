@@ -268,3 +268,9 @@ test.each(['const later = () => import("./a.js");', 'const isTest = typeof proce
     expect(lines("tab")).toEqual(["7"]);
   },
 );
+
+test("a worker does not see the globals of its page", async () => {
+  const page = `window.isDebug = true; ${start("worker.js", "{}")}.onmessage = ({ data }) => console.log(isDebug, data);`;
+  const files = { "worker.js": "try { postMessage(isDebug); } catch (error) { postMessage(error.name); }" };
+  expect((await runPage({ page, files })).lines("tab")).toEqual(["true ReferenceError"]);
+});

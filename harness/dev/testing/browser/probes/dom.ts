@@ -45,7 +45,11 @@ const calls: Readonly<Record<string, string>> = {
   '(new MessageEvent("message", { data: 1 }).data = 2)': "TypeError",
   'p.insertAdjacentHTML("afterend", "a")': "NoModificationAllowedError",
   '[$("input"), $("a").toString().endsWith("/other")]': "[object HTMLInputElement],true",
-  '(p.dispatchEvent((p.event = new KeyboardEvent("keydown", { key: "A" }))), (p.event.key = "a"))': "TypeError",
+  '(new KeyboardEvent("keydown").key = "a")': "TypeError",
+  '((p.onclick = (event) => (p.id = Reflect.set(event, "clientX", 1))), p.click(), p.id)': "false",
+  "[shadowed, window.shadowed, EventSource.isOwn, Option, inBlock(), history.length > 0, wrapped(), word.name]":
+    "2,1,true,own,3,true,first!,word",
+  "(window.indexedDB = null)": "TypeError",
   '[fromFile, window.fromFile, "fromFile" in window, window.total, bump(), total, label()]': "loading,,false,6,7,7,second",
   "new Notification()": "TypeError",
   'new Notification("a", { actions: [{ action: "b", title: "c" }] })': "TypeError",
@@ -80,9 +84,15 @@ export const domFiles: Readonly<Record<string, string>> = {
       <script defer src="/deferred.js"></script>
       <script src="/classic.js"></script>
       <script>var total = 1; function bump() { return ++total; } function word() { return "first"; } function label() { return word(); }</script>
+      <script>let shadowed = 1; window.shadowed = shadowed++; class EventSource { static isOwn = true; } const Option = "own";
+        var history = [], unset
+        (function () {})(); if (true) { function inBlock() { return 3; } } function base() { return "old"; } function wrapped() { return base(); }</script>
+      <script>function base() { return "first"; } base = ((inner) => () => inner() + "!")(base);</script>
       <script>"use strict"; var total, { step } = { step: 2 }; for (var n of [step, 3]) total += n; function word() { return "second"; }</script>
       <script>addEventListener("error", (event) => (event.preventDefault(), console.log("clash", event.error.name)), { once: true });</script>
       <script>console.log("never"); const total = 0;</script>
+      <script>addEventListener("error", (event) => (event.preventDefault(), console.log("reserved", event.error.name)), { once: true });</script>
+      <script>console.log("never"); const top = 0;</script>
       <script id="head">console.log("head", String(document.body), document.currentScript.id);</script>
       <script type="application/json">{ "isData": true }</script>
       <script type="module">console.log("inline module", (function () { return this; })() === undefined);</script>
@@ -165,6 +175,7 @@ export const domLines: readonly string[] = [
   "bare true true",
   "method TypeError",
   "clash SyntaxError",
+  "reserved SyntaxError",
   "head null head",
   "deferred p,null interactive hr",
   "inline module true",
