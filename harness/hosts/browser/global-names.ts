@@ -66,6 +66,12 @@ export const readOnlyGlobals: readonly string[] = [
   ...["navigator", "indexedDB", "caches", "crypto", "isSecureContext", "crossOriginIsolated"],
 ];
 
+/** What the global object of a worker only inherits. A `var` with such a name is a new variable there, which begins as undefined. */
+export const inheritedByWorkers: readonly string[] = [
+  ...["self", "location", "navigator", "origin", "indexedDB", "caches", "crypto", "performance", "isSecureContext"],
+  ...["fetch", "importScripts", "setTimeout", "setInterval", "clearTimeout", "clearInterval", "atob", "btoa"],
+];
+
 /** The events for which a window has an attribute such as `onload`, apart from `error`. */
 export const windowEvents: readonly string[] = [
   ...["beforeunload", "blur", "focus", "load", "message", "messageerror", "offline", "online"],

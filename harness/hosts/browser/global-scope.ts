@@ -1,7 +1,7 @@
 /** What the global objects of pages and of workers have in common. What they do not define, such as `Array`, they share with Node.js. */
 
 import { defineHandlers } from "../nodejs/events.ts";
-import { publish } from "../nodejs/globals.ts";
+import { publish, publishAccessor } from "../nodejs/globals.ts";
 import type { Rebind } from "../nodejs/modules/code.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
 import { allowBlobUrls } from "./apis/blob-urls.ts";
@@ -95,7 +95,15 @@ function asGlobalObject<T extends object>(target: T, load: PageLoad, missing: Mi
       // A script's `let` hides a property of the same name.
       if (typeof name !== "string" || !("value" in descriptor) || name in load.scriptGlobals.lexical) return true;
       if (ownNames.has(name)) bindings.set(name, descriptor.value);
-      else publish(load.app, name, descriptor.value);
+      else if (Reflect.getOwnPropertyDescriptor(target, name)!.writable) publish(load.app, name, descriptor.value);
+      else publishAccessor(load.app, name, target);
+      return true;
+    },
+    deleteProperty(_, name) {
+      if (!Reflect.deleteProperty(target, name)) return false;
+      if (typeof name !== "string" || name in load.scriptGlobals.lexical) return true;
+      if (ownNames.has(name)) bindings.set(name, undefined);
+      else load.app.published.delete(name);
       return true;
     },
   });
@@ -146,8 +154,9 @@ function commonGlobals(load: PageLoad, node: Runtime, global: PageTarget, missin
 }
 
 /** Call it when a global object is complete. As in a browser, a page can still replace these with `Object.defineProperty`. */
-export function protectGlobals(target: object): void {
-  for (const name of readOnlyGlobals) if (Object.hasOwn(target, name)) Object.defineProperty(target, name, { writable: false });
+export function protectGlobals(global: object): void {
+  for (const name of readOnlyGlobals)
+    if (Object.hasOwn(global, name)) Object.defineProperty(global, name, { value: Reflect.get(global, name), writable: false });
 }
 
 /** Makes `target` the global object of a page or a worker. `node`: the runtime of its process as a Node.js program. */

@@ -59,11 +59,11 @@ function readGlobal(proc: AppProcess, name: string): unknown {
   return own;
 }
 
-/** The running process, if it is a page and this is a standard global or one of its own. Other pages and workers must not see the latter. */
-function pageWithGlobal(name: PropertyKey): AppProcess | undefined {
+/** The running process, if it has defined this global itself, or if it is a page and this is a standard global. No other process sees the former. */
+function processWithGlobal(name: PropertyKey): AppProcess | undefined {
   const proc = currentProcess();
-  if (proc === undefined || typeof name !== "string" || !ofProcess.has(proc)) return undefined;
-  return proc.published.has(name) || isStandard("window", name) ? proc : undefined;
+  if (proc === undefined || typeof name !== "string") return undefined;
+  return proc.published.has(name) || (ofProcess.has(proc) && isStandard("window", name)) ? proc : undefined;
 }
 
 /** In a page with a DOM, a name that is no other global variable is that of an element. */
@@ -82,17 +82,16 @@ export function watchMissingGlobals(): void {
   const storage = takeFromGlobal(storageGlobals);
   const holderOf = (name: PropertyKey): object => (Object.hasOwn(storage, name) && !isWorkerRunning() ? storage : base);
   const watcher = new Proxy(base, {
-    has: (_, name) => name in holderOf(name) || pageWithGlobal(name) !== undefined || elementNamed(name) !== undefined,
+    has: (_, name) => name in holderOf(name) || processWithGlobal(name) !== undefined || elementNamed(name) !== undefined,
     get(_, name, receiver) {
-      const proc = pageWithGlobal(name);
+      const proc = processWithGlobal(name);
       return proc === undefined
         ? (Reflect.get(holderOf(name), name, receiver) ?? elementNamed(name))
         : readGlobal(proc, String(name));
     },
     set(_, name, value, receiver) {
-      const proc = pageWithGlobal(name);
-      writePublished(proc, name, value);
-      return proc !== undefined || Reflect.set(holderOf(name), name, value, receiver);
+      const proc = processWithGlobal(name);
+      return proc === undefined ? Reflect.set(holderOf(name), name, value, receiver) : writePublished(proc, name, value);
     },
   });
   Object.setPrototypeOf(prototype, watcher);
@@ -124,7 +123,7 @@ function hideFromPages(name: string): void {
   Object.defineProperty(globalThis, name, {
     configurable: true,
     get() {
-      const proc = pageWithGlobal(name);
+      const proc = processWithGlobal(name);
       return proc === undefined ? (readPublished(currentProcess(), name) ?? usual) : readGlobal(proc, name);
     },
     set: (value: unknown) => writePublished(currentProcess(), name, value),

@@ -2,6 +2,7 @@
 
 import { nodeHostKey } from "../common/node-host.ts";
 import { defineHandlers } from "../nodejs/events.ts";
+import { publishAccessor } from "../nodejs/globals.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
 import { dispatch, eventClasses, hasListener, PageTarget, setParent } from "./apis/events.ts";
 import { createPostMessage } from "./apis/ports.ts";
@@ -57,6 +58,19 @@ function connectEvents(load: PageLoad, window: Window, document: PageDocument): 
   };
 }
 
+/** A property that converts what it is given to a string, so that `var status = 1` does not keep a number. */
+function defineText(load: PageLoad, window: Window, name: string): void {
+  let text = "";
+  const set = (value: unknown): void => {
+    text = String(value);
+  };
+  publishAccessor(
+    load.app,
+    name,
+    Object.defineProperty(window, name, { get: () => text, set, enumerable: true, configurable: true }),
+  );
+}
+
 /** `node`: the runtime of the process as a Node.js program. `reload`: what `location.reload` does. */
 export function openWindow(load: PageLoad, node: Runtime, reload: () => void): PageWindow {
   const target = new Window();
@@ -67,7 +81,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
   const location = dom?.location ?? createLocation(load, missing, reload);
   const document = dom?.document ?? createDocument(load, missing, window, location);
   Object.assign(target, {
-    ...{ window, top: window, parent: window, opener: null, name: "", closed: false, Window, devicePixelRatio: 1, document },
+    ...{ window, top: window, parent: window, opener: null, closed: false, Window, devicePixelRatio: 1, document },
     ...createWebStorage(load, window),
     postMessage: createPostMessage(load, window),
     SharedWorker: createSharedWorker(load),
@@ -78,7 +92,8 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
       set: (href) => Object.assign(location, { href }),
       enumerable: true,
     });
-  protectGlobals(target);
+  for (const name of ["name", "status"]) defineText(load, target, name);
+  protectGlobals(window);
   handleErrors(load, window, missing);
   const { BeforeUnloadEvent, PageTransitionEvent } = eventClasses;
   const types = { beforeunload: BeforeUnloadEvent, pagehide: PageTransitionEvent, unload: Event };

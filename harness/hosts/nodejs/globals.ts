@@ -42,10 +42,12 @@ export function readPublished(proc: AppProcess | undefined, name: PropertyKey): 
   return own instanceof Forwarded ? Reflect.get(own.holder, name) : own;
 }
 
-export function writePublished(proc: AppProcess | undefined, name: PropertyKey, value: unknown): void {
+/** Returns false if the variable is read-only. */
+export function writePublished(proc: AppProcess | undefined, name: PropertyKey, value: unknown): boolean {
   const before = proc?.published.get(name);
-  if (before instanceof Forwarded) Reflect.set(before.holder, name, value);
-  else proc?.published.set(name, value);
+  if (before instanceof Forwarded) return Reflect.set(before.holder, name, value);
+  proc?.published.set(name, value);
+  return true;
 }
 
 /** The value of a global variable that is an accessor of `holder`. */

@@ -83,6 +83,12 @@ function watchMembers({ inner }: Library, missing: MissingApis, base: object): o
   });
 }
 
+/** The library lacks the methods with which older code fills an event from `createEvent`. */
+function watchInitializers({ inner }: Library, missing: MissingApis): void {
+  for (const type of ["UIEvent", "MouseEvent", "KeyboardEvent"])
+    Object.defineProperty(inner[type].prototype, `init${type}`, { get: () => missing.noteAbsent(type, `init${type}`) });
+}
+
 /** `window`: the page's global object, which has its timers and its `EventTarget` already. `reload`: what `location.reload` does. */
 export function openDom(load: PageLoad, window: Loose, missing: MissingApis, page: PackedDocument, reload: () => void): Dom {
   const library = openLibrary(window, load.url.href);
@@ -102,6 +108,7 @@ export function openDom(load: PageLoad, window: Loose, missing: MissingApis, pag
     return window.__handler;
   };
   joinEvents(library, window, watchMembers(library, missing, window.EventTarget.prototype), evaluate);
+  watchInitializers(library, missing);
   correctLibrary(library);
   convertArguments(library);
   missing.namedElement = (name) => document.getElementById(name) ?? formNamed(document, name);

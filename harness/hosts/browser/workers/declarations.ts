@@ -5,7 +5,7 @@ import type {
   ForInStatement,
   ForOfStatement,
   ForStatement,
-  Identifier,
+  FunctionDeclaration,
   Pattern,
   Program,
   VariableDeclaration,
@@ -19,12 +19,13 @@ type Loop = ForStatement | ForInStatement | ForOfStatement;
 
 export type Edit = readonly [start: number, end: number, text: string];
 
+export type GlobalFunction = FunctionDeclaration & { readonly isInBlock: boolean };
+
 export interface Declarations {
   readonly kinds: ReadonlyMap<string, DeclarationKind>;
   /** They turn each global `var` statement into assignments. */
   readonly varEdits: readonly Edit[];
-  /** The name of each global function, where it is declared. */
-  readonly functions: readonly Identifier[];
+  readonly functions: readonly GlobalFunction[];
 }
 
 function namesIn(pattern: Pattern | null): string[] {
@@ -55,6 +56,7 @@ function toAssignments({ start, end }: VariableDeclaration, loop: AnyNode | unde
 export function declarationsOf(program: Program, text: string, isStrict: boolean): Declarations {
   const kinds = new Map<string, DeclarationKind>();
   const varEdits: Edit[] = [];
+  const functions: GlobalFunction[] = [];
   const loops = new Map<unknown, AnyNode>();
   const noteLoop = (node: Loop, state: undefined, visit: WalkerCallback<undefined>): void => {
     loops.set(node.type === "ForStatement" ? node.init : node.left, node);
@@ -62,8 +64,10 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
   };
   recursive<undefined>(program, undefined, {
     ...{ ForStatement: noteLoop, ForInStatement: noteLoop, ForOfStatement: noteLoop, Function() {}, Class() {} },
-    // In code that is not strict, a function in a block is also a variable.
-    FunctionDeclaration: ({ id }) => void (isStrict || kinds.getOrInsert(id!.name, "var")),
+    FunctionDeclaration(node) {
+      const isInBlock = !program.body.includes(node as FunctionDeclaration);
+      if (!isInBlock || !isStrict) functions.push({ ...(node as FunctionDeclaration), isInBlock });
+    },
     VariableDeclaration(node) {
       if (node.kind === "var") varEdits.push(...toAssignments(node, loops.get(node), text));
       else if (!program.body.includes(node)) return;
@@ -71,8 +75,8 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
         kinds.set(name, node.kind === "var" ? "var" : "lexical");
     },
   });
-  const functions = program.body.flatMap((node) => (node.type === "FunctionDeclaration" ? node.id : []));
-  for (const { name } of functions) kinds.set(name, "function");
+  // In code that is not strict, a function in a block is also a variable.
+  for (const { id, isInBlock } of functions) kinds.set(id.name, isInBlock ? (kinds.get(id.name) ?? "var") : "function");
   for (const node of program.body) if (node.type === "ClassDeclaration") kinds.set(node.id.name, "lexical");
   return { kinds, varEdits, functions };
 }

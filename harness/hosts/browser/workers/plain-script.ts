@@ -19,10 +19,17 @@ import { publishAccessor } from "../../nodejs/globals.ts";
 import { moduleSyntax } from "../../nodejs/modules/translate.ts";
 import { noteSource } from "../../nodejs/places.ts";
 import { acceptReceiver } from "../apis/receivers.ts";
-import { hiddenGlobals, reservedGlobals } from "../global-names.ts";
+import { hiddenGlobals, inheritedByWorkers, reservedGlobals } from "../global-names.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { Accessor } from "../script-globals.ts";
-import { applyEdits, type DeclarationKind, type Declarations, declarationsOf, type Edit } from "./declarations.ts";
+import {
+  applyEdits,
+  type DeclarationKind,
+  type Declarations,
+  declarationsOf,
+  type Edit,
+  type GlobalFunction,
+} from "./declarations.ts";
 
 type Share = (name: string, get: Accessor["get"], set: Accessor["set"]) => void;
 type Bind = (names: object, share: Share, load: typeof refuseImport) => () => unknown;
@@ -66,7 +73,16 @@ function parseScript(text: string, file: string, isModule: boolean, map: string 
 function shareStatements(name: string, kind: DeclarationKind, exists: boolean): string {
   if (!exists)
     return `${kind === "var" ? `var ${name};` : ""} __share("${name}", () => ${name}, (__value) => { ${name} = __value; });`;
-  return kind === "function" ? `${name} = Object.defineProperty(${ownPrefix}${name}, "name", { value: "${name}" });` : "";
+  return kind === "function" ? assignRenamed(name) : "";
+}
+
+const assignRenamed = (name: string): string =>
+  `${name} = Object.defineProperty(${ownPrefix}${name}, "name", { value: "${name}" });`;
+
+/** A function in a block becomes global when the script reaches it. */
+function renameFunction({ id, start, end, isInBlock }: GlobalFunction): Edit[] {
+  const rename: Edit = [id.start, id.start, ownPrefix];
+  return isInBlock ? [[start, start, "{"], rename, [end, end, `${assignRenamed(id.name)}}`]] : [rename];
 }
 
 /** `existing`: the names that it declares, and that are global already. */
@@ -77,7 +93,7 @@ function compile(script: Parsed, existing: readonly string[]): Bind {
   const body = applyEdits(text, [
     ...imports.map((start): Edit => [start, start + "import".length, "__load"]),
     ...(existing.length === 0 ? [] : varEdits),
-    ...functions.filter(({ name }) => existing.includes(name)).map(({ start }): Edit => [start, start, ownPrefix]),
+    ...functions.filter(({ id }) => existing.includes(id.name)).flatMap(renameFunction),
   ]);
   const code = `${head}\n${body.replace(/^#!/, "//")}\n};`;
   return compileFunction(code, ["__names", "__share", "__load"], { filename: file, lineOffset: -1 }) as Bind;
@@ -99,16 +115,18 @@ export function runPlainScript(
   const { app, scriptGlobals } = load;
   scriptGlobals.check(script.kinds, load.worker === undefined ? reservedGlobals : []);
   const isOwn = (name: string): boolean => Object.hasOwn(global, name) || name in Object.getPrototypeOf(global);
+  const isOfBrowser = (name: string): boolean =>
+    (isOwn(name) || Object.hasOwn(globalThis, name)) && !(load.worker !== undefined && inheritedByWorkers.includes(name));
   // A function replaces a global of the browser, whereas a `var` only assigns it.
   const existing = [...script.kinds].flatMap(([name, kind]) =>
-    (kind === "var" ? isOwn(name) : scriptGlobals.properties.has(name)) ? name : [],
+    scriptGlobals.properties.has(name) || (kind === "var" && isOfBrowser(name)) ? name : [],
   );
   const bind = script.compiled.getOrInsertComputed(existing.join(), () => outsideProcess(() => compile(script, existing)));
   const holderOf = (name: PropertyKey): object => (name in scriptGlobals.lexical ? scriptGlobals.lexical : global);
   const isGlobal = (name: string): boolean =>
     isOwn(name) || name in scriptGlobals.lexical || app.published.has(name) || name === "global" || hiddenGlobals.includes(name);
   const names = new Proxy(global, {
-    has: (_, name) => typeof name === "string" && (isGlobal(name) || script.assigned.has(name)),
+    has: (_, name) => typeof name === "string" && (isGlobal(name) || script.assigned.has(name) || existing.includes(name)),
     get: (_, name) => Reflect.get(holderOf(name), name),
     set: (_, name, value) => Reflect.set(holderOf(name), name, value),
   });

@@ -52,7 +52,7 @@ export function openWorkerScope(load: WorkerLoad, node: Runtime, options: Worker
       }
     },
   });
-  protectGlobals(target);
+  protectGlobals(global);
   handleErrors(load, global, missing, options.forwardError);
   return scope;
 }

@@ -269,8 +269,17 @@ test.each(['const later = () => import("./a.js");', 'const isTest = typeof proce
   },
 );
 
-test("a worker does not see the globals of its page", async () => {
+test("a worker sees neither the globals of its page nor those of the server", async () => {
   const page = `window.isDebug = true; ${start("worker.js", "{}")}.onmessage = ({ data }) => console.log(isDebug, data);`;
-  const files = { "worker.js": "try { postMessage(isDebug); } catch (error) { postMessage(error.name); }" };
-  expect((await runPage({ page, files })).lines("tab")).toEqual(["true ReferenceError"]);
+  const reads = "for (const read of [() => isDebug, () => isVerbose])";
+  const files = { "worker.js": `${reads} try { postMessage(read()); } catch (error) { postMessage(error.name); }` };
+  const server = 'globalThis.isVerbose = true; (await import("node:http")).createServer().listen(80); console.log(isVerbose);';
+  const { lines } = await runPage({ page, files, server });
+  expect([...lines("server"), ...lines("tab")]).toEqual(["true", "true ReferenceError", "true ReferenceError"]);
+});
+
+test("a var hides what a worker only inherits", async () => {
+  const files = { "worker.js": "var caches = 1, indexedDB = self.indexedDB; postMessage([caches, typeof indexedDB].join());" };
+  const { lines } = await runPage({ page: `${start("worker.js", "{}")}.onmessage = ({ data }) => console.log(data);`, files });
+  expect(lines("tab")).toEqual(["1,undefined"]);
 });

@@ -50,6 +50,13 @@ const calls: Readonly<Record<string, string>> = {
   "[shadowed, window.shadowed, EventSource.isOwn, Option, inBlock(), history.length > 0, wrapped(), word.name]":
     "2,1,true,own,3,true,first!,word",
   "(window.indexedDB = null)": "TypeError",
+  "(history = [])": "TypeError",
+  "[typeof status, ownUrl === URL, kept(), added()]": "string,true,first,second",
+  "((window.gone = 1), delete window.gone, [window.gone, typeof gone])": ",undefined",
+  '((p = new KeyboardEvent("keydown", { key: "a" })), [{ ...p }.key, (() => { for (const name in p) if (name === "key") return p[name]; })()])':
+    ",a",
+  '["Pointer", "Wheel", "Mouse", "Input", "Focus", "UI", "Submit", "PopState", "HashChange", "Clipboard", "Animation"].every((name) => [1, 2].every(() => new window[`${name}Event`]("a").type === "a"))':
+    "true",
   '[fromFile, window.fromFile, "fromFile" in window, window.total, bump(), total, label()]': "loading,,false,6,7,7,second",
   "new Notification()": "TypeError",
   'new Notification("a", { actions: [{ action: "b", title: "c" }] })': "TypeError",
@@ -88,6 +95,8 @@ export const domFiles: Readonly<Record<string, string>> = {
         var history = [], unset
         (function () {})(); if (true) { function inBlock() { return 3; } } function base() { return "old"; } function wrapped() { return base(); }</script>
       <script>function base() { return "first"; } base = ((inner) => () => inner() + "!")(base);</script>
+      <script>var status = 1, URL = window.URL || window.webkitURL, ownUrl = URL, added; function kept() { return "first"; }</script>
+      <script>if (typeof kept !== "function") { function kept() { return "second"; } } if (!added) { function added() { return "second"; } }</script>
       <script>"use strict"; var total, { step } = { step: 2 }; for (var n of [step, 3]) total += n; function word() { return "second"; }</script>
       <script>addEventListener("error", (event) => (event.preventDefault(), console.log("clash", event.error.name)), { once: true });</script>
       <script>console.log("never"); const total = 0;</script>
