@@ -52,3 +52,19 @@ it("shortens a large object to whole fields, beginning with the one that the vio
   const copy = { timestamp: { counter: 12, writer: "replica3" }, owner: "somebody", value: 1 };
   expect(choose([{ copy: null }, { copy }])[0]!.shown).toEqual(["copy null -> {owner: somebody, value: 1, ...}"]);
 });
+
+it("does not read the part that successive states share once for each state", () => {
+  const countReads = (length: number): number => {
+    let reads = 0;
+    const shared = {
+      get value() {
+        reads++;
+        return 7;
+      },
+    };
+    const steps = choose(Array.from({ length }, (_, count) => ({ data: { shared, count } })));
+    expect(steps.at(-1)!.shown).toEqual([`data.count ${length - 2} -> ${length - 1}`]);
+    return reads;
+  };
+  expect(countReads(100)).toBe(countReads(10));
+});

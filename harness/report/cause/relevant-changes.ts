@@ -93,6 +93,8 @@ function scratchIn(states: readonly NodeState[]): string[] {
     table.wasEmptied ||= after === 0 && !isRestart;
   };
   const compare = (path: string, before: unknown, after: unknown, isRestart: boolean, depth: number): void => {
+    // Successive states share their unchanged parts.
+    if (before === after) return;
     const isSlot = (before ?? null) === null || (after ?? null) === null;
     if (isSlot && isBulky({ before, after })) count(path, Number(isRecord(before)), Number(isRecord(after)), isRestart);
     else count(path, entriesIn(before), entriesIn(after), isRestart);

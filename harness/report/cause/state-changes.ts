@@ -2,6 +2,7 @@
 
 import { places } from "../../run/failure/diff.ts";
 import type { InspectFailed, NodeState, TraceRecord } from "../../sim/model/trace.ts";
+import { hasSameText } from "../../text/same-text.ts";
 import { cut, fields, formatData, valuesOf, visible } from "../words/text.ts";
 
 export interface StateChange {
@@ -42,7 +43,7 @@ export function stateChanges(
     const found: StateChange[] = [];
     const note = (field: string, after: unknown): void => {
       const was = before?.get(field);
-      if (before !== undefined && formatData(was?.value) !== formatData(after))
+      if (before !== undefined && !hasSameText(was?.value, after))
         found.push({ node, field, before: was?.value, after, n, setAt: was?.setAt ?? 0, lost: first });
     };
     for (const [field, value] of Object.entries(changed)) {
@@ -57,7 +58,7 @@ export function stateChanges(
     if (isRestart) {
       const survivors = kept(node);
       const only = found.filter(
-        ({ field, before: was }) => Object.hasOwn(survivors, field) && formatData(survivors[field]) === formatData(was),
+        ({ field, before: was }) => Object.hasOwn(survivors, field) && hasSameText(survivors[field], was),
       );
       if (only.length > 0) found.splice(0, found.length, ...only);
     }
@@ -87,7 +88,7 @@ export function splitChange(change: StateChange, depth = 1): StateChange[] {
   const { field, before, after } = change;
   if (depth === maxDepth || !isRecord(before) || !isRecord(after)) return [change];
   return Object.keys({ ...before, ...after })
-    .filter((key) => formatData(before[key]) !== formatData(after[key]))
+    .filter((key) => !hasSameText(before[key], after[key]))
     .flatMap((key) => splitChange({ ...change, field: `${field}.${key}`, before: before[key], after: after[key] }, depth + 1));
 }
 

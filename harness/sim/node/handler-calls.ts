@@ -23,7 +23,6 @@ import type { FaultEffects } from "../trace/fault-effects.ts";
 import { typeOf, type Watches } from "../trace/moments.ts";
 import type { Afterwards, Monitors } from "../trace/monitors.ts";
 import { digestKind, linkHash, type Recorder } from "../trace/recorder.ts";
-import { toDisplayValue } from "../trace/shown.ts";
 import type { StateHistory } from "../trace/states.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { WaitingContext } from "./context-waits.ts";
@@ -394,11 +393,11 @@ export class HandlerCalls {
    * Copies the state for the trace. The watcher of stale writes also receives the state, because the last handler may have
    * created new places in it.
    */
-  private show(node: SimNode, state: unknown): unknown {
+  private show(node: SimNode, state: unknown, states: StateHistory): unknown {
     const { staleWrites } = this.deps.handler;
     staleWrites?.watch(node.code, node.context);
     staleWrites?.watch(state, node.context);
-    return toDisplayValue(state);
+    return states.copy(node, state);
   }
 
   /** The call has returned: its effects are applied. */
@@ -411,7 +410,7 @@ export class HandlerCalls {
     if (handler.refusal !== undefined) handler.endAfterRefusal();
     if (loop.stop !== undefined) return;
     if (mutation !== undefined) mutation.handlerReturned();
-    if (states !== undefined) states.record(node, () => inspect(node, loop.nowUs, (state) => this.show(node, state)));
+    if (states !== undefined) states.record(node, () => inspect(node, loop.nowUs, (state) => this.show(node, state, states)));
     if (monitors.observesStates && !node.isClient) {
       monitors.state({ node: node.id, atMs: loop.nowUs / 1000 }, (read) => inspect(node, loop.nowUs, read));
       if (loop.stop !== undefined) return;

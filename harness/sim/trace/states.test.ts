@@ -84,6 +84,15 @@ describe("the states in a trace", () => {
     ]);
   });
 
+  it("share what a handler has left unchanged, also if inspect() builds it anew", () => {
+    const rows = (ticks: number) => Array.from({ length: 100 }, (_, id) => ({ id, copy: { version: id === 50 ? ticks : 0 } }));
+    const cluster = counting(({ ticks }) => ({ rows: rows(ticks) }));
+    cluster.runUntil(50_000);
+    const versions = cluster.nodeStates.map(({ changed }) => changed["rows"] as object[]);
+    expect(versions).toEqual([0, 1, 2, 3].map(rows));
+    expect(new Set(versions.flat()).size).toBe(103);
+  });
+
   it("are not collected unless requested", () => {
     let asked = 0;
     for (const options of [{ trace: false }, { states: false }]) {

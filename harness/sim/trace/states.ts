@@ -3,6 +3,7 @@
 import type { NodeIdentity } from "../model/node-identity.ts";
 import type { InspectFailed, NodeState } from "../model/trace.ts";
 import type { Recorder } from "./recorder.ts";
+import { DisplayCopier } from "./shown.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -10,9 +11,15 @@ export class StateHistory {
   readonly all: NodeState[] = [];
   private readonly recorder: Recorder;
   private readonly last = new Map<NodeIdentity, { readonly incarnation: number; readonly fields: Fields }>();
+  private readonly copiers = new Map<NodeIdentity, DisplayCopier>();
 
   constructor(recorder: Recorder) {
     this.recorder = recorder;
+  }
+
+  /** Copies a node's state as plain data, which shares its unchanged parts with the previous copy. */
+  copy(node: NodeIdentity, state: unknown): unknown {
+    return this.copiers.getOrInsertComputed(node, () => new DisplayCopier()).copy(state);
   }
 
   /** Compares the node's state with its previous state. `inspect` returns a copy of the state as plain data, or throws. */
