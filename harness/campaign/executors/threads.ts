@@ -9,8 +9,12 @@ export interface Thread extends Heart {
   readonly worker: Worker;
 }
 
-/** Nearly all that a run allocates dies with it. With room for several runs, little of it is copied to the old generation first. */
-const resourceLimits = { maxYoungGenerationSizeMb: 192 };
+const resourceLimits = {
+  // Nearly all that a run allocates dies with it. With room for several runs, little of it is copied to the old generation first.
+  maxYoungGenerationSizeMb: 192,
+  // V8 would reserve 512 MB for each thread. That counts against `ulimit -d`, and the whole process aborts if a thread cannot get it.
+  codeRangeSizeMb: 128,
+};
 
 let early: Thread | undefined;
 
