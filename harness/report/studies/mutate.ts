@@ -90,8 +90,10 @@ function survivorsOf({ mutations }: Score): readonly MutationOutcome[] {
     .toSorted((a, b) => rank(a) - rank(b) || byPlace(a.places[0]!, b.places[0]!));
 }
 
-const reservation =
-  "An equivalent mutation changed nothing wherever it was executed. Review each survivor: it may be a harmless change or a gap in the checks.";
+function reservationOf(score: Score): string {
+  const advice = " Review each survivor: it may be a harmless change or a gap in the checks.";
+  return `An equivalent mutation changed nothing wherever it was executed.${survivorsOf(score).length > 0 ? advice : ""}`;
+}
 
 /** For the terminal. */
 export function scoreLines(score: Score): string[] {
@@ -113,7 +115,7 @@ export function scoreLines(score: Score): string[] {
     ),
     ...section("never executed", neverExecuted),
     "",
-    reservation,
+    reservationOf(score),
   ];
 }
 
@@ -133,7 +135,7 @@ export function scoreMarkdown(score: Score): string {
     "",
     `${scoreSentence(score)}.`,
     "",
-    `${count(runs, "run")} from seed ${baseSeed}, digest ${digest}. ${reservation}`,
+    `${count(runs, "run")} from seed ${baseSeed}, digest ${digest}. ${reservationOf(score)}`,
     ...list(
       "Survivors",
       survivorsOf(score).map((one) => `${survivorSentence(one)}: ${hint(one)}. \`${one.id}\``),

@@ -72,3 +72,8 @@ describe("successive copies", () => {
     expect(entries.size).toBe(100);
   });
 });
+
+it("shows a Map whose keys are or contain bigints", () => {
+  const map = new Map<unknown, string>().set(1n, "a").set([2n], "b");
+  expect(new DisplayCopier().copy(map)).toEqual({ 1: "a", '["2"]': "b" });
+});

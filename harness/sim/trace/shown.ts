@@ -114,9 +114,16 @@ function addField(
   if (item === undefined || typeof item === "function") return;
   if (fields.items.length === max) fields.omitted++;
   else {
-    fields.names.push(typeof key === "string" ? key : JSON.stringify(shownOf(partOf(key, undefined, path)) ?? null));
+    fields.names.push(nameOfKey(key, path));
     fields.items.push(item);
   }
+}
+
+/** The key of a Map can be any value. */
+function nameOfKey(key: unknown, path: object[]): string {
+  if (typeof key === "string" || typeof key === "bigint") return String(key);
+  const shown = shownOf(partOf(key, undefined, path)) ?? null;
+  return JSON.stringify(shown, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part));
 }
 
 function isSame(a: Contents, b: Contents): boolean {
