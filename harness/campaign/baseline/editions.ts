@@ -21,5 +21,7 @@ export function isOfOtherEdition(record: { readonly edition?: unknown } | undefi
 export function lackSymptoms(entries: readonly BaselineEntry[]): boolean {
   const listsRuns = ({ verdict, check }: BaselineEntry): boolean =>
     verdict === "violation" && check?.startsWith("limit ") === false;
-  return entries.some(listsRuns) && entries.every(({ seeds, figures }) => seeds === undefined && figures?.digest === undefined);
+  const isRecent = ({ seeds, figures, originFigures }: BaselineEntry): boolean =>
+    seeds !== undefined || (figures ?? originFigures)?.digest !== undefined;
+  return entries.some(listsRuns) && !entries.some(isRecent);
 }

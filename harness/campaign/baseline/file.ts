@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { CodedError } from "../../codes.ts";
 import { exampleSchema, recordedSeedsSchema } from "./evidence.ts";
-import { knownFiguresSchema } from "./figures.ts";
+import { type KnownFigures, knownFiguresSchema } from "./figures.ts";
 
 /** Incremented when older baselines can no longer be read. */
 const format = 1;
@@ -52,8 +52,13 @@ const counted = known.refine(({ failed, runs }) => (failed === undefined ? runs 
 });
 const schema = z.strictObject({ format: z.literal(format), failures: z.array(counted) });
 
-/** One line of a baseline. No file has `isInherited`, which marks the copy of an entry for a saved run of its scenario. */
-export type BaselineEntry = z.output<typeof known> & { readonly isInherited?: true };
+/** One line of a baseline. No file has the two further fields. */
+export type BaselineEntry = z.output<typeof known> & {
+  /** Marks the copy of an entry for a saved run of its scenario. */
+  readonly isInherited?: true;
+  /** In such a copy: the figures of that scenario. They are not compared, and only show how old the entry is. */
+  readonly originFigures?: KnownFigures | undefined;
+};
 
 /** A baseline that cannot be read; the message is a whole sentence. */
 export class BaselineError extends CodedError {}

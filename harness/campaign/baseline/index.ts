@@ -52,7 +52,7 @@ import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import { isOfOtherEdition } from "./editions.ts";
 import { figuresEntryOf, isComplete } from "./entries.ts";
-import { type FigureChange, isUnjudged } from "./figures.ts";
+import { type FigureChange, isUnjudged, needsFigures } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
 import { findMissing } from "./fixed.ts";
 import { type Rates, ratesOf } from "./rates.ts";
@@ -131,6 +131,10 @@ function remarksOf(campaign: Campaign, rulings: readonly Ruling[], entries: read
     remarks.push(`no run was judged, so ${file} cannot accept it; remove the cause that its first run names`);
   if (statusOf(campaign, rulings) === "known" && (campaign.verdict === "inconclusive" || campaign.verdict === "unknown"))
     remarks.push(`${file} accepts that this result is inconclusive, so a bug in what its runs have not tested will pass`);
+  if (statusOf(campaign, rulings) === "known" && figuresEntryOf(campaign, entries) === undefined && needsFigures(campaign))
+    remarks.push(
+      `it is known only by the entries of its scenario, so its limits, disruptions and undecided runs were not compared; add them to ${file} with --update-baseline`,
+    );
   if (statusOf(campaign, rulings) === "known" && isOfOtherEdition(figuresEntryOf(campaign, entries)?.figures))
     remarks.push(
       `an earlier version recorded it in ${file}, so its seeds show less about a second bug; record it again with --update-baseline`,

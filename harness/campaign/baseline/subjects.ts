@@ -22,11 +22,12 @@ export function subjectsOf(campaign: Campaign, all: readonly BaselineEntry[], ra
     const accepting = entries.filter((entry) => accepts(entry, one));
     const replays = (accepting.length > 0 ? accepting : entries).flatMap((entry) => replayFor(entry, one) ?? []);
     const isAccepted = accepting.length > 0;
-    const own = { file, check, isAccepted, isTooOld: isAccepted && lacksFigures, replays, doubt: evidence?.doubt };
+    const isTooOld = isAccepted && lacksFigures && accepting.every(({ originFigures }) => originFigures === undefined);
+    const own = { file, check, isAccepted, isTooOld, replays, doubt: evidence?.doubt };
     if (failure === undefined) return own;
     const weakness = accepting[0] && weaknessOf(accepting[0], one, campaign, file);
     const age = {
-      isTooOld: own.isTooOld || campaign.hasOutdatedEntries === true,
+      isTooOld: isTooOld || campaign.hasOutdatedEntries === true,
       isOfOtherEdition: entries.some((entry) => entry.check === check && isOfOtherEdition(entry.seeds)),
     };
     return { ...own, ...age, seed: failure.seed, failure, weakness, rates: rates.find((rate) => rate.check === check) };

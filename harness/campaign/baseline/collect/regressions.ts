@@ -29,6 +29,7 @@ export function inheritedEntries({ scenario, verdict }: Campaign, entries: reado
   const ofOrigin = entriesOf(origin).filter(({ check }) => isRunOfOrigin || isOtherCheck(scenario, check));
   // Where the end of a process has cut the recorded run short, only its variations have shown what follows.
   const ofVariations = own.some(({ service }) => service !== undefined) ? entriesOf(`${fullName(scenario)}.around`) : [];
+  const figuresOf = (name: string) => entriesOf(name).find((entry) => !isFailureEntry(entry))?.figures;
   return [...ofOrigin, ...ofVariations]
     .filter(isFailureEntry)
     .filter(({ check, signature }) => !own.some((entry) => entry.check === check && entry.signature === signature))
@@ -36,6 +37,7 @@ export function inheritedEntries({ scenario, verdict }: Campaign, entries: reado
       ...entry,
       scenario: fullName(scenario),
       isInherited: true,
+      originFigures: figuresOf(entry.scenario),
       ...(seeds && { seeds: { ...seeds, first: 1, last: 0, runs: 1 } }),
     }));
 }
