@@ -2,8 +2,8 @@
 
 import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
-import { isOfOtherEdition } from "./editions.ts";
-import { accepts, type CurrentEntry, currentEntries, figuresEntryOf, replayFor } from "./entries.ts";
+import { isOfOtherEdition, lackSymptoms } from "./editions.ts";
+import { accepts, type CurrentEntry, currentEntries, figuresEntryOf, hasSameCheck, replayFor } from "./entries.ts";
 import { compareGaps, compareLimits, compareRows, hasFigures, needsFigures } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
 import type { Rates } from "./rates.ts";
@@ -15,6 +15,9 @@ export function subjectsOf(campaign: Campaign, all: readonly BaselineEntry[], ra
   const entries = all.filter(({ scenario }) => scenario === fullName(campaign.scenario));
   const figures = figuresEntryOf(campaign, entries)?.figures;
   const lacksFigures = figures === undefined && needsFigures(campaign);
+  // Today's search may reach old bugs that an earlier one did not report, and no recorded run can show whether the code has changed.
+  const isBeyondOldSearch = (one: CurrentEntry): boolean =>
+    campaign.coverage !== undefined && lackSymptoms(entries) && entries.some((entry) => hasSameCheck(entry, one));
   const isOnlyOtherSeed = (seed: number | undefined): boolean =>
     campaign.isUnchanged === true && seed !== undefined && !isInRange(seed, figures!);
   const found = currentEntries(campaign).map((one): Subject => {
@@ -22,7 +25,9 @@ export function subjectsOf(campaign: Campaign, all: readonly BaselineEntry[], ra
     const accepting = entries.filter((entry) => accepts(entry, one));
     const replays = (accepting.length > 0 ? accepting : entries).flatMap((entry) => replayFor(entry, one) ?? []);
     const isAccepted = accepting.length > 0;
-    const isTooOld = isAccepted && lacksFigures && accepting.every(({ originFigures }) => originFigures === undefined);
+    const isTooOld = isAccepted
+      ? lacksFigures && accepting.every(({ originFigures }) => originFigures === undefined)
+      : isBeyondOldSearch(one);
     const own = { file, check, isAccepted, isTooOld, replays, doubt: evidence?.doubt };
     if (failure === undefined) return own;
     const weakness = accepting[0] && weaknessOf(accepting[0], one, campaign, file);

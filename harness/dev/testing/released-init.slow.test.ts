@@ -71,21 +71,18 @@ describe.each(releases)("a project of $version", ({ version, findings, cases }) 
     expect([status, out]).toEqual([0, expect.stringContaining("3 scenarios: 3 as expected")]);
   });
 
-  it("finds the shop's bugs in every case, and its baseline knows them", async () => {
-    const { status } = await type(
-      folder,
-      "run",
-      "scenarios/shop.yaml",
-      "--workers",
-      "1",
-      "--runs",
-      "1",
-      "--baseline",
-      "baseline.json",
-    );
+  it("finds the shop's bugs in every case, and its baseline calls none new, and knows them after an update", async () => {
+    const gate = (...flags: string[]) =>
+      type(folder, "run", "scenarios/shop.yaml", "--workers", "1", "--runs", "1", "--baseline", "baseline.json", ...flags);
+    const { status, out } = await gate();
     const { campaigns } = JSON.parse(readFileSync(join(folder, "reports/summary.json"), "utf8")) as {
       campaigns: { verdict: string }[];
     };
-    expect([status, campaigns.map(({ verdict }) => verdict)]).toEqual([0, Array(cases).fill("violation")]);
+    expect([status, campaigns.map(({ verdict }) => verdict)]).toEqual([3, Array(cases).fill("violation")]);
+    // The cases with faults need figures, which these releases did not record.
+    expect(new Set(out.match(/\(rule \S+\)/g))).toEqual(new Set(["(rule earlier-version)"]));
+    expect(out).toMatch(/known +shop\.races /);
+    expect((await gate("--update-baseline")).status).toBe(0);
+    expect(await gate()).toMatchObject({ status: 0, out: expect.stringContaining(`${cases} scenarios: ${cases} known`) });
   });
 });
