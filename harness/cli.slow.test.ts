@@ -132,9 +132,19 @@ describe("seedquake", () => {
     expect(await run("expected.yaml", forgetful("expect: { violation: linearizable }"))).toMatchObject({ status: 0 });
     expect(await run("other.yaml", forgetful("expect: { violation: liveness }"))).toMatchObject({ status: 1 });
     const right = forgetful("expect: { violation: linearizable, within: 20 runs }").replace("mutant: never-syncs\n", "");
-    const { status, out } = await run("not-found.yaml", right);
+    // A client may wait a second for a request that a crash has lost, and sends its final requests only then.
+    const { status, out } = await run("not-found.yaml", right.replace("settle: 1s", "settle: 3s"));
     expect(status).toBe(1);
     expect(out).toContain("within 20 runs, but 20 runs found none");
+  });
+
+  it("says so if the settle time is too short for the clients' timeout", async () => {
+    const hasty = file("hasty.yaml", forgetful("").replace("mutant: never-syncs\n", ""));
+    const { status, out } = await seedquake("run", hasty, "--bail", "--shrink", "none", ...one);
+    expect(status).toBe(1);
+    expect(out).toMatch(
+      /^✗ hasty: c1 got no response .* But c1 .*the client timeout is 1s, so `settle` should be well above that/m,
+    );
   });
 
   it("exits 3 for a campaign that proves nothing, and for a replay whose digest is not the recorded one", async () => {

@@ -9,26 +9,27 @@ import type { RecordedOperation, Recording, Settled } from "./recording.ts";
 
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
-  const describe = (
-    { waitingClients, fromUs }: Settled,
-    { history, maintenance = [], healAtUs }: Recording,
-    errors: string,
-  ): string => {
+  const describe = ({ waitingClients }: Settled, { healAtUs }: Recording): string => {
     const who = waitingClients
       .map(({ client, asking, server }) => `${client} (asking${server === undefined ? "" : ` ${server}`}: ${asking})`)
       .join(", ");
-    const sentence = `${who} ${waitingClients.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
-    // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
+    return `${who} ${waitingClients.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
+  };
+  /** A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right. */
+  const describeLateStart = (
+    { waitingClients, fromUs }: Settled,
+    { history, maintenance = [], healAtUs }: Recording,
+  ): string | undefined => {
     const halfwayUs = (fromUs ?? healAtUs) + settleUs / 2;
     const short = waitingClients.find(
       ({ client, sinceUs }) =>
         (sinceUs ?? Number.POSITIVE_INFINITY) > halfwayUs && wasBusy([...history, ...maintenance], client, halfwayUs),
     );
-    if (short === undefined) return sentence + errors;
+    if (short === undefined) return undefined;
     const { client, sinceUs } = short;
     const when =
       sinceUs === undefined ? "never sent a request" : `sent its request only ${formatUs(sinceUs - healAtUs)} after the heal`;
-    return `${sentence}; but ${client} ${when}, because an earlier operation was still pending: the client timeout is ${formatUs(timeoutMs * 1_000)}, so \`settle\` should be well above that`;
+    return `${client} ${when}, because an earlier operation was still pending: the client timeout is ${formatUs(timeoutMs * 1_000)}, so \`settle\` should be well above that`;
   };
   return {
     name: "liveness",
@@ -40,10 +41,16 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
       const failing = describeFailing(settled, recording);
       if (settled.failing?.needsNoFault) return { verdict: "unknown", sentence: failing!, code: "not-answered" };
       const advice = settled.failedRequest === undefined ? adviceOnRefusals(settled, history) : undefined;
-      const waiting = describe(settled, recording, advice === undefined ? describeErrors(settled, history) : "");
+      const lateStart = describeLateStart(settled, recording);
+      const errors = advice === undefined ? describeErrors(settled, history) : "";
+      const waiting = describe(settled, recording) + (lateStart === undefined ? errors : `; but ${lateStart}`);
       const sentence =
         failing ?? describeFailedRequest(settled, history) ?? `${waiting}${advice === undefined ? "" : `. ${advice}`}`;
       const node = settled.waitingClients[0]!.server;
+      const data = {
+        ...(node ? { node, ...(advice !== undefined && { advice }) } : faultsEndUs !== undefined && { faultsEndUs }),
+        ...(lateStart !== undefined && sentence.includes(lateStart) && { lateStart }),
+      };
       if (exceeded === undefined)
         return {
           verdict: "invalid",
@@ -53,8 +60,7 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
             sentence,
             code: "liveness",
             atUs: endUs,
-            ...(faultsEndUs !== undefined && { data: { faultsEndUs } }),
-            ...(node && { data: { node, ...(advice !== undefined && { advice }) } }),
+            ...(Object.keys(data).length > 0 && { data }),
           },
         };
       return {

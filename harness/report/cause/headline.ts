@@ -243,13 +243,14 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
   const waited = formatRoughDuration(run.violation!.atUs - startUs);
   const missing = describeMissing(run, clients, startUs, tried !== undefined);
   const { data, lostPrimary } = run.violation!;
-  const advice = data?.["advice"];
+  const lateStart = data?.["lateStart"] === undefined ? undefined : `But ${data["lateStart"]}`;
+  const advice = [lateStart, data?.["advice"]].flatMap((one) => (one === undefined ? [] : ` ${visible(String(one))}.`)).join("");
   const takeover =
     lostPrimary === undefined
       ? ""
       : `${visible(describeFailedTakeover(lostPrimary)).replace(/^./, (first) => first.toUpperCase())}. `;
   return {
-    sentence: `${takeover}${clients.join(", ")} got ${missing} for ${waited}, ${calmOf(run)}; ${asked}${before}.${advice === undefined ? "" : ` ${visible(String(advice))}.`}`,
+    sentence: `${takeover}${clients.join(", ")} got ${missing} for ${waited}, ${calmOf(run)}; ${asked}${before}.${advice}`,
     operations: open,
   };
 }
