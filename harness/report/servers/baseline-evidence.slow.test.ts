@@ -133,12 +133,19 @@ it("passes the known bug from other base seeds, and after edits to messages or t
   expect(await gate(readsCopies, staleRead)).toMatchObject({ passes: true, said: "", fixed: 0 });
   for (const baseSeed of [101, 201, 301]) expect((await gate(readsCopies, staleRead, { baseSeed })).passes).toBe(true);
   expect((await gate({ ...readsCopies, copyType: "Replicate" }, staleRead)).passes).toBe(true);
-  for (const syncsAfterMs of [150, 260]) expect((await gate({ syncsAfterMs }, lostWrite)).passes).toBe(true);
+  for (const syncsAfterMs of [100, 150]) expect((await gate({ syncsAfterMs }, lostWrite)).passes).toBe(true);
+});
+
+it("is inconclusive if a longer timer makes further seeds fail, and the known ones keep their times", async () => {
+  expect(await gate({ syncsAfterMs: 260 }, lostWrite)).toMatchObject({
+    passes: false,
+    said: expect.stringMatching(/is inconclusive: .* and better in 0; .*\(rule worse-seeds\)$/),
+  });
 });
 
 it("reports a second bug beside the known one, although another seed fails first", async () => {
   const { passes, said, failures } = await gate({ ...syncsLate, drops: (value) => value === 5 }, lostWrite);
-  expect([passes, failures.length, said]).toEqual([false, 2, expect.stringContaining("(rule worse-seeds)")]);
+  expect([passes, failures.length, said]).toEqual([false, 2, expect.stringMatching(/"read after write".*\(rule new-symptom\)/)]);
   expect(failures[1]!.scenario.explicit!.plan.faults).toEqual([]);
 });
 
@@ -147,16 +154,23 @@ it("replays the counterexample even if nothing is shrunk", async () => {
   expect([await passes(readsCopies), await passes(dropsWrites)]).toEqual([true, false]);
 });
 
-it("accepts by an older entry, and says what it compared", async () => {
-  const [{ example: _example, seeds, ...older }] = staleRead as [BaselineEntry];
-  const { failed: _failed, runs: _runs, ...uncounted } = older;
-  expect(await gate(dropsWrites, [uncounted])).toMatchObject({
+it("asks for an update of an entry without seeds", async () => {
+  const [{ example: _example, seeds: _seeds, ...older }] = staleRead as [BaselineEntry];
+  expect(await gate(dropsWrites, [older])).toMatchObject({
+    passes: false,
+    said: expect.stringMatching(/is inconclusive: .*--update-baseline \(rule earlier-version\)/),
+  });
+});
+
+it("accepts by an entry without a counterexample, and says what it compared", async () => {
+  const [{ example: _example, ...bare }] = staleRead as [BaselineEntry];
+  expect(await gate(readsCopies, [bare])).toMatchObject({
     passes: true,
     said: expect.stringMatching(/only the check and the signature could be compared.*known\.json has no counterexample/),
   });
-  expect((await gate(dropsWrites, [older], { shrink: "none" })).said).toContain("only the check could be compared");
+  expect((await gate(readsCopies, [bare], { shrink: "none" })).said).toContain("only the check could be compared");
   // An update with --shrink none records seeds too, and these show the other bug.
-  expect((await gate(dropsWrites, [{ ...older, seeds }], { shrink: "none" })).passes).toBe(false);
+  expect((await gate(dropsWrites, [bare], { shrink: "none" })).passes).toBe(false);
 });
 
 it("fails with the error of a counterexample that cannot be loaded, and does not call its bug fixed", async () => {
