@@ -90,7 +90,13 @@ it("counts the same with several workers, and with shards", () => {
   expect(summaryIn("merged").campaigns[0]!.remarks).toEqual(remarks);
 });
 
-it("still prints a warning in a replay", () => {
-  const { out, err } = seedquake("replay scenarios/twice.yaml --seed 1 --out replayed");
-  expect(`${out}${err}`.match(/warning: .*no host/g)).toHaveLength(1);
+it("still prints a hint in a replay, unless that passes", () => {
+  const replay = (file: string) => {
+    const { status, out, err } = seedquake(`replay ${file} --seed 1 --out replayed`);
+    return [status, `${out}${err}`.match(/warning: .*no host/g)?.length ?? 0];
+  };
+  // The server does not know this workload, so the run cannot be judged.
+  write("records.yaml", "app: ./twice.app.ts\nworkload: { records: { operations: 12, within: 1s } }");
+  expect(replay("records.yaml")).toEqual([3, 1]);
+  expect(replay("scenarios/twice.yaml")).toEqual([0, 0]);
 });
