@@ -218,7 +218,7 @@ function refuseUnsupportedOperations({ builtInClient }: System, workload: string
   }
 }
 
-/** A file whose form is right: every key is known and every value of the right kind. */
+/** A file with a valid form: every key is known, and every value has the expected type. */
 interface Form {
   readonly file: ScenarioFile;
   readonly items: readonly ReadItem[];

@@ -47,13 +47,13 @@ export interface DriverContext {
   readonly settleUs: number;
   /** How long a client waits for a response. */
   readonly timeoutUs: number;
-  /** Whether it may end a failing run once nothing changes any more. That is no verdict, but good enough for a candidate of shrinking. */
+  /** Whether it may end a failing run once nothing changes any more. That is not a verdict, but good enough for a candidate of shrinking. */
   readonly mayEndEarly?: boolean;
   /** Whether it ends the run when the replicas first agree. A candidate of shrinking has then lost a failure that came before that. */
   readonly endsAtAgreement?: boolean;
   /** With `mayEndEarly`: the least time for which replicas must show the same wrong state before the run ends, in µs. */
   readonly stuckUs?: number;
-  /** Whether it leaves out the last comparison, after all replicas were reopened. That is no verdict either. */
+  /** Whether it leaves out the last comparison, after all replicas were reopened. That is not a verdict either. */
   readonly skipsReopening?: boolean;
   /** Given if the plan has final edits: the wait before them, and whether they come before the replicas are reopened. */
   readonly finalEdits?: { readonly afterUs: number; readonly precedeReopening: boolean } | undefined;

@@ -20,7 +20,7 @@ export function harshScenario(protocol: string): string {
   return `${protocol}-harsh.yaml`;
 }
 
-/** `read` loads a file's cases by its path from the scenarios folder. Of several the mutant's own is meant, else the right protocol's. */
+/** `read` loads a file's cases by its path from the scenarios folder. `caseFor` chooses among them. */
 export function mutantScenarios(
   protocols: readonly Protocol[],
   read: (path: string) => readonly Scenario[],
@@ -38,8 +38,8 @@ export function mutantScenarios(
 }
 
 /**
- * Mutants of which nobody has shown yet that the right protocol holds where they are looked for: of a user's own protocol, or against
- * a scenario that somebody names. `scenarioFor` says where each is looked for.
+ * The jobs for the mutants of a user's protocol, or for a scenario that the user names. The correct protocol is not yet known to pass
+ * such a scenario, so each job has a case without the bug too. `scenarioFor` returns the scenario in which to look for a mutant.
  */
 export function mutantsAgainst(
   mutants: readonly Mutant[],
@@ -53,12 +53,12 @@ export function mutantsAgainst(
   });
 }
 
-/** The case without anything wrong in it. */
+/** The same case without any planted bug. */
 function withoutBugs({ mutant: _wrong, mutation: _planted, ...scenario }: Scenario): Scenario {
   return { ...scenario, expect: { kind: "valid" } };
 }
 
-/** Of several cases the mutant's own, else the right protocol's. */
+/** The case that names this mutant. If there is none, it is the case of the correct protocol, or else the first case. */
 export function caseFor({ name }: Mutant, cases: readonly Scenario[]): Scenario {
   return cases.find(({ mutant }) => mutant === name) ?? cases.find(({ mutant }) => mutant === undefined) ?? cases[0]!;
 }

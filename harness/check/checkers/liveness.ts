@@ -15,7 +15,7 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
       .join(", ");
     return `${who} ${waitingClients.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
   };
-  /** A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right. */
+  /** A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be correct. */
   const describeLateStart = (
     { waitingClients, fromUs }: Settled,
     { history, maintenance = [], healAtUs }: Recording,

@@ -70,7 +70,7 @@ function yesOrNo(value: unknown, input: unknown): boolean | null {
 /** For operations that are never refused: one that returns no did not happen. */
 const readUnrefusable = (value: unknown, input: unknown): unknown => (yesOrNo(value, input) === false ? DID_NOT_HAPPEN : null);
 
-/** A response of false says that the operation was refused; what is right depends on the state. */
+/** A response of false says that the operation was refused; whether that is correct depends on the state. */
 const readRefusal = (value: unknown): unknown => (value === false ? false : null);
 
 /** The response as `output` reads it, except that false says that it did not happen. */

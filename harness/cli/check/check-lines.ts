@@ -40,7 +40,7 @@ const commandLine: Switches = {
 
 /**
  * What `--json` prints for a file. `ms` is the time that the checking took, without the reading. `conflicting` are the operations that cannot
- * all be right, `longestPrefix` and `witness` the lines of the operations in an order that explains them.
+ * all be correct, `longestPrefix` and `witness` the lines of the operations in an order that explains them.
  */
 export function jsonLine(file: string, ms: number, judged: Judged, withWitness: boolean): string {
   const { judgement, history, model, modelName } = judged;

@@ -67,7 +67,7 @@ export function openOptions(
   };
 }
 
-/** A sentence about a value of the wrong kind; undefined when it is right. */
+/** A sentence about a value of the wrong kind; undefined if the value is valid. */
 function describeError(value: OptionInput, spec: OptionSpec): string | undefined {
   const min = spec.min ?? 0;
   switch (optionKind(spec)) {

@@ -22,7 +22,7 @@ export interface StubRequest {
 export interface StubHooks {
   /** Called before each default response, with what to add to `responses` and the IP address of the caller. */
   onDefault(sentence: string, address: string): void;
-  /** Returns false if the request is no effect. Otherwise it responds. */
+  /** Returns false if the request is not an effect. Otherwise it responds. */
   handleEffect?(request: StubRequest, responder: Responder): boolean;
 }
 
