@@ -14,7 +14,7 @@ const scenarioOf = (name: string, workload: string): Scenario => ({ name, runs: 
 it.each([
   [scenarioOf("shop", "api"), "shop: still starting the app"],
   [scenarioOf("bank", "api"), "bank: 40 tries"],
-  [scenarioOf("raft-calm", "key-value"), "raft-calm: waiting for the first runs"],
+  [scenarioOf("raft-calm", "key-value"), "raft-calm: running its first batch of seeds"],
   [undefined, "analysing the failures"],
 ])("logs a line every 30 s while nothing else shows progress: %#", (scenario, text) => {
   vi.useFakeTimers();

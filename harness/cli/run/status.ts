@@ -258,7 +258,7 @@ export class Status {
 function idleText(scenario: Scenario | undefined, searches: ReadonlyMap<string, string>): string {
   if (scenario === undefined) return "analysing the failures";
   const name = fullName(scenario);
-  return `${name}: ${searches.get(name) ?? (scenario.workload.name === "api" ? "still starting the app" : "waiting for the first runs")}`;
+  return `${name}: ${searches.get(name) ?? (scenario.workload.name === "api" ? "still starting the app" : "running its first batch of seeds")}`;
 }
 
 function failuresText({ violations = 0, exceedsLimit }: Progress): string {
