@@ -4,7 +4,8 @@ import session from "express-session";
 import { createClient } from "redis";
 
 const store = new RedisStore({ client: await createClient({ url: "redis://cache" }).connect() });
-const sessions = session({ store, secret: "secret", resave: false, saveUninitialized: false });
+// A random id would be masked in the trace, from which the test takes the requests.
+const sessions = session({ store, genid: () => "one", secret: "secret", resave: false, saveUninitialized: false });
 createServer((request, response) =>
   sessions(request, response, () => {
     if (request.url === "/visit") request.session.visits = (request.session.visits ?? 0) + 1;
