@@ -196,7 +196,7 @@ it("is read once more after the last fault, before anything is overwritten", asy
     "scenarios/memory.yaml": [
       "app: ./memory.app.js",
       "workload: { key-value: { operations: 3, within: 100ms, mix: { write: 1 } } }",
-      "faults: [{ kill: api, at: 500ms, for: 10ms }]",
+      "faults: [{ kill: api, between: handlers, at: 500ms, for: 10ms }]",
       "cases: { usual: {}, unread: { workload: { key-value: { final-reads: false } } } }",
     ].join("\n"),
   });

@@ -52,7 +52,7 @@ write(
   listens,
   "net.connect(process.env.TO ?? 3000, process.env.PEER);",
 );
-app("mesh", "runs: 5", "cases:", "  calm: {}", "  refused: { env: { TO: 3001 } }");
+app("mesh", "runs: 5", "allow: [responses-not-checked]", "cases:", "  calm: {}", "  refused: { env: { TO: 3001 } }");
 
 it("a server that connects at once finds its peer, and dies at that line if the connection is refused", async () => {
   const { said } = await run("mesh.yaml", "--shrink", "none");
