@@ -3,7 +3,29 @@
 import type { Flow, Outgoing, Receiver } from "./exchange.ts";
 import { withSeededBoundary } from "./form-boundary.ts";
 
-export const realFetch = globalThis.fetch;
+const nodeFetch = globalThis.fetch;
+
+/** Node's own fetch, except that garbage collection has no effect on it. */
+export const realFetch: typeof fetch = (input, init) => nodeFetch(input, init).then(keptWithBody);
+
+const owners = new WeakMap<ReadableStream, Response>();
+
+/**
+ * Node.js cancels an unread body when its response is collected as garbage. That would close a simulated connection outside any handler,
+ * at a time that no seed decides. So a response lives as long as its body, which the open connection holds.
+ */
+function keptWithBody(response: Response): Response {
+  if (response.body === null) return response;
+  owners.set(response.body, response);
+  return Object.defineProperty(response, "clone", { value: clone, writable: true, configurable: true });
+}
+
+/** Cloning gives both responses a new body. */
+function clone(this: Response): Response {
+  const copy = Response.prototype.clone.call(this);
+  owners.set(this.body!, this);
+  return keptWithBody(copy);
+}
 
 interface Request {
   readonly origin: string | URL;
