@@ -60,10 +60,12 @@ export function installedFiles(wanted: readonly string[]): TarEntry[] {
     output("ldd", programs)
       .toString()
       .match(/\/\S+(?= \(0x)/g) ?? [];
+  const libc = libraries.find((library) => basename(library).startsWith("libc.so"));
+  const usualFolder = libc === undefined ? "/usr/lib" : realpathSync(dirname(libc));
   for (const library of libraries) {
     add(library, false);
-    // The image has no ld.so.cache, so its loader searches only the standard folders.
-    const link = `/usr/lib/${basename(library)}`;
+    // The image has no ld.so.cache, so its loader searches only the standard folders. A later one would cost further system calls.
+    const link = join(usualFolder, basename(library));
     if (!/^(\/usr)?\/lib/.test(library)) entries.set(link, { name: link.slice(1), type: "symlink", linkname: library });
   }
   return [...entries.values()];
