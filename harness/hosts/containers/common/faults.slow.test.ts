@@ -46,7 +46,7 @@ describe("ANTITHESIS_STOP_FAULTS", () => {
       },
     );
     const { status, said } = await seedquake();
-    expect(said).toContain("because ANTITHESIS_STOP_FAULTS ended or skipped them");
+    expect(said).toContain("because ANTITHESIS_STOP_FAULTS ended or skipped all of them");
     expect(status).toBe(3);
   });
 });

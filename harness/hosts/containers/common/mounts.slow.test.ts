@@ -31,7 +31,7 @@ it("has mount points in the first container and in a new one, and warns only of 
   const b = script(lines, { volumes, tmpfs: ["/memory"] });
   const a = script(`sleep 9; ${report("$(nc b 80)")}`);
   describe({ services: { a, b } }, { faults: [{ recreate: "b", at: "3s", for: "1s" }] });
-  const { said } = await seedquake();
+  const { said } = await seedquake("run s.yaml --workers 1 --shrink none --verbose");
   expect(said).toContain('"passed passed"');
   expect(said).toContain("/proc/vmstat");
   expect(said).not.toMatch(/apparmor|tracing|kvm|beancounters/);

@@ -9,7 +9,7 @@ const { write, seedquake } = composeProject();
 const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 5 };
 
 /** Rolls out a web server that runs `lines` before it listens. */
-async function rollOut(lines: string, container: object, pod: object = {}, scenario: object = {}) {
+async function rollOut(lines: string, container: object, pod: object = {}, scenario: object = {}, options = "") {
   const script = `set -e; trap exit TERM; ${lines}; echo ok >/tmp/index.html; busybox httpd -f -p 80 -h /tmp & wait`;
   const main = {
     name: "main",
@@ -26,7 +26,7 @@ async function rollOut(lines: string, container: object, pod: object = {}, scena
   write("web.json", JSON.stringify({ kind: "List", items }));
   const system = { kubernetes: "web.json", images: ["images.tar"], connect: "http://web/" };
   write("s.yaml", JSON.stringify({ ...system, supports: ["recreation"], faults: ["tolerated"], runs: 1, ...scenario }));
-  const { status, said } = await seedquake("run s.yaml --workers 1 --shrink none");
+  const { status, said } = await seedquake(`run s.yaml --workers 1 --shrink none${options}`);
   return { status, said: said.replace(/\s+/g, " ") };
 }
 
@@ -79,18 +79,18 @@ const warning = "web-0 became ready before listening on port 80";
 it("drops requests while a pod without a probe is busy with its start", async () => {
   const { status, said } = await rollOut(busyStart, {}, {}, strict);
   expect(said).toContain(warning);
-  expect(said).toMatch(/dropped ([5-9]|\d\d) of/);
+  expect(said).toMatch(/web: rolling restart \S+ m?s ([5-9]|\d\d) of \d+ \[over limit\]/);
   expect(status, said).toBe(1);
 });
 
 it("only warns if the start is brief", async () => {
-  const { status, said } = await rollOut(":", {}, {}, strict);
+  const { status, said } = await rollOut(":", {}, {}, strict, " --verbose");
   expect(said).toContain(warning);
   expect(status, said).toBe(0);
 });
 
 it("does not blame a busy start behind a probe", async () => {
-  const { status, said } = await rollOut(busyStart, { readinessProbe }, {}, strict);
+  const { status, said } = await rollOut(busyStart, { readinessProbe }, {}, strict, " --verbose");
   expect(said).not.toContain(warning);
   expect(status, said).toBe(0);
 });
