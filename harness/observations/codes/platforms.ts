@@ -23,6 +23,11 @@ export const platformCodes = {
     class: "gap",
     means: "The test differs from what Docker or Kubernetes would do, as for a shared volume or a rollout.",
   },
+  "omitted-surge": {
+    class: "gap",
+    means: "A pod with a claim or a UDP port was stopped before its replacement started, although Kubernetes would run both.",
+    place: "the Deployment",
+  },
   "unclean-stop": {
     class: "gap",
     means: "A hook of a container failed or did not finish, or a container was killed at the end of its grace period.",

@@ -37,6 +37,7 @@ interface Strike {
 
 function strikesOf({ prepared, plan, recording }: Recorded<Prepared>): Strike[] {
   const { scenario, world, faults } = prepared;
+  const withoutSurge = (recording.observations ?? []).flatMap(({ code, place }) => (code === "omitted-surge" ? [place] : []));
   const strikes = (recording.playedPlan ?? plan).faults.flatMap(({ id, fault, forUs, params }) => {
     const fromUs = recording.firstEffectsUs?.get(id);
     const { ordinary, lasts } = faults.get(fault)!;
@@ -44,7 +45,10 @@ function strikesOf({ prepared, plan, recording }: Recorded<Prepared>): Strike[] 
     const nodes: readonly NodeId[] = Array.isArray(params["nodes"]) ? params["nodes"] : [];
     const isOrderly = fault === "rolling-restart" || ((fault === "terminate" || fault === "recreate") && nodes.length === 1);
     const service = scenario.services!.find((one) => nodes.length > 0 && nodes.every((node) => one.nodes.includes(node)));
-    const rolled = isOrderly && service && isRolled(service.nodes, world.containers?.get(nodes[0]!)) ? service.name : undefined;
+    // Only a rollout starts a new pod beside the old one, and only where the simulation can.
+    const surges = fault === "rolling-restart" && !withoutSurge.includes(service?.name);
+    const hasOther = service && (service.nodes.length > 1 || surges) && isRolled(service.nodes, world.containers?.get(nodes[0]!));
+    const rolled = isOrderly && hasOther ? service.name : undefined;
     return { fromUs, toUs: fromUs + (lasts === "moment" ? 0 : (forUs ?? Number.POSITIVE_INFINITY)), rolled };
   });
   return strikes.sort((a, b) => a.fromUs - b.fromUs);

@@ -25,6 +25,8 @@ export interface Controllers {
   manages(node: NodeId): boolean;
   /** Whether a rollout leaves this pod as it is. */
   keeps(node: NodeId): boolean;
+  /** Whether a rollout could now run a new pod beside this one. If only the simulation cannot, that is recorded as an observation. */
+  canSurge(node: NodeId): boolean;
   /** Starts a rollout, and returns a function that stops the rollout early. */
   rollOut(request: RolloutRequest): () => void;
 }

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { composeProject } from "../common/testing/compose-project.ts";
 import { controller, object } from "./manifests/testing/samples.ts";
 
-const { write, seedquake } = composeProject();
+const { read, write, seedquake } = composeProject();
 
 const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 5 };
 
@@ -63,6 +63,25 @@ it.each([
   const { status, said } = await rollOut("true", { volumeMounts, readinessProbe }, pod, scenario);
   expect(status, said).toBe(expected);
   expect(said.includes("allow: [{ code: unowned-claim, at: web }]")).toBe(expected === 3);
+});
+
+it("does not blame the only pod for a surge that its claim prevents, in the table or in a plan", async () => {
+  // A pod without a preStop delay drops requests also in a surge.
+  await rollOut(":", { readinessProbe, lifecycle: {} }, {}, {}, " --out hasty");
+  // Without `inputs`, a change of the manifests starts no search of variations.
+  const saved = read("hasty/s-1/counterexample.yaml");
+  write("plan.yaml", saved.replace(/^inputs:.*/ms, "").replaceAll("../../", ""));
+  const replay = "replay plan.yaml";
+  expect((await seedquake(replay)).said).toContain("dropped-request is violated");
+
+  const volumes = [{ name: "claim", persistentVolumeClaim: { claimName: "data" } }];
+  const volumeMounts = [{ name: "claim", mountPath: "/claim" }];
+  const gap = "the test stopped the old one first, because it has a claim";
+  const { status, said } = await rollOut(":", { readinessProbe, volumeMounts }, { volumes }, {}, " --verbose");
+  expect(said).toContain("web: is recreated");
+  expect([status, said]).toEqual([0, expect.stringContaining(gap)]);
+  const replayed = await seedquake(replay);
+  expect([replayed.status, replayed.said]).toEqual([0, expect.stringContaining(gap)]);
 });
 
 it("syncs an unchanged file quickly", async () => {

@@ -4,7 +4,7 @@ import type { NodeId } from "../../../../protocol.ts";
 import type { Controllers, RolloutRequest } from "../../../../sim/servers/orchestrator.ts";
 import type { Workload } from "../manifests/model.ts";
 import type { PodSlot } from "../pod-slot.ts";
-import { type ControllerSite, WorkloadRollout } from "./rollout.ts";
+import { type ControllerSite, feasibleStrategyOf, WorkloadRollout } from "./rollout.ts";
 import { keptPodsOf } from "./strategies.ts";
 
 /** How often a controller looks at its pods, in µs. */
@@ -31,6 +31,12 @@ export class WorkloadControllers implements Controllers {
 
   keeps(node: NodeId): boolean {
     return keptPodsOf(this.slots.get(node)!.workload).includes(node);
+  }
+
+  canSurge(node: NodeId): boolean {
+    const { workload } = this.slots.get(node)!;
+    const slots = workload.pods.map((pod) => this.slots.get(pod.node)!);
+    return feasibleStrategyOf(workload, slots).kind === "rolling";
   }
 
   rollOut(request: RolloutRequest): () => void {

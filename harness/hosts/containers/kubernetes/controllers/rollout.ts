@@ -120,13 +120,15 @@ export class WorkloadRollout {
   }
 }
 
-function feasibleStrategyOf({ strategy, name }: Workload, slots: readonly PodSlot[]): Strategy {
+/** Records the difference if the strategy is not that of the workload. `slots`: all of the workload. */
+export function feasibleStrategyOf({ strategy, name }: Workload, slots: readonly PodSlot[]): Strategy {
   if (strategy.kind !== "rolling") return strategy;
   const exclusive = slots.map((slot) => slot.exclusiveResource).find(Boolean);
   if (exclusive === undefined) return strategy;
   recordObservation(
-    "platform-difference",
+    "omitted-surge",
     `Kubernetes creates a new pod of ${name} while the old one runs; the test stopped the old one first, because it has ${exclusive}`,
+    { place: name },
   );
   return { kind: "ordinal", partition: 0 };
 }

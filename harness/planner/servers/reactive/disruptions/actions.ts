@@ -16,6 +16,8 @@ export interface Action {
   readonly servedAfterUs?: number | undefined;
   /** It is set if the disruption's own wait for the cluster to recover has already timed out. */
   readonly isStuck?: boolean;
+  /** It is set if the only replica had to stop before its replacement started, so that `othersShouldServe` does not apply. */
+  readonly lacksSurge?: boolean;
   /** This replaces the usual subject of the label. */
   readonly subject?: string;
   /** This says why the disruption has done less than its label says. Its row then counts only if the cluster does not recover. */

@@ -101,8 +101,12 @@ function extendRest(run: DisruptionRun, played: Played): void {
 }
 
 /** See `afterFaultUs` of Disruption. */
-function afterFaultOf(run: DisruptionRun, name: RowName, fromUs: number, resumption: Resumption): number | undefined {
-  const { othersShouldServe } = definitionOf(run.plan, name);
+function afterFaultOf(
+  run: DisruptionRun,
+  othersShouldServe: boolean,
+  fromUs: number,
+  resumption: Resumption,
+): number | undefined {
   if (othersShouldServe || resumption.kind === "untested" || resumption.kind === "uninterrupted") return undefined;
   const afterFaultUs = run.afterFaultsSince(fromUs);
   return resumption.kind !== "never" && afterFaultUs === resumption.afterUs ? undefined : afterFaultUs;
@@ -151,7 +155,8 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
   const { stage, load, list, requests } = run;
   const { name, fromUs, action } = played;
   const definition = definitionOf(run.plan, name);
-  const { service, isInferred, othersShouldServe } = definition;
+  const { service, isInferred } = definition;
+  const othersShouldServe = definition.othersShouldServe && action.lacksSurge !== true;
   const recovered = { service, label: definition.label(action), recoveredUs: stage.nowUs };
   const restEndUs = stage.nowUs + restUs;
   const hasRecovered = played.hasRecovered && run.rest(restUs) && awaitTraffic(run, recovered) && run.awaitOpenRequests();
@@ -163,7 +168,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
     hasRecovered && action.shortfall !== undefined
       ? { kind: "untested", reason: action.shortfall }
       : run.resumptionSince(fromUs, action.outageEndUs, action.isUnreplaced);
-  const afterFaultUs = afterFaultOf(run, name, fromUs, resumption);
+  const afterFaultUs = afterFaultOf(run, othersShouldServe, fromUs, resumption);
   if (resumption.kind !== "never") load.finish(requests.facts.readsOfAll(requests.offered.filter((op) => !isMaintenance(op))));
   if (resumption.kind !== "never") awaitRowValues(run);
   const { label } = recovered;

@@ -61,6 +61,22 @@ describe("a rollout", () => {
   });
 });
 
+it("does not blame the only pod for a surge that its UDP port prevents", async () => {
+  const server = program(`${listen} $SIG{TERM} = sub { exit }; socket(U, 2, 2, 0); bind(U, pack("Snx12", 2, 53));
+    while (accept(C, L)) { sysread(C, $x, 9999); syswrite(C, "HTTP/1.0 200 OK\\r\\n\\r\\n"); close C }`);
+  const main = { name: "main", ...server, readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 } };
+  const items = [
+    controller("Deployment", "web", { replicas: 1 }, { containers: [main] }),
+    object("Service", "web", { spec: { selector: { app: "web" }, ports: [{ port: 80 }] } }),
+  ];
+  write("web.json", JSON.stringify({ kind: "List", items }));
+  const system = { kubernetes: "web.json", images: ["images.tar"], connect: "http://web/", supports: ["recreation"] };
+  write("s.yaml", JSON.stringify({ ...system, faults: ["tolerated"], runs: 1 }));
+  const { status, said } = await seedquake("run s.yaml --workers 1 --shrink none --verbose");
+  expect(said).toContain("web: is recreated");
+  expect([status, said]).toEqual([0, expect.stringContaining("because it has a UDP port")]);
+});
+
 describe("a pool", () => {
   const supports = ["persistence", "host-failure"];
   const limits = { "no-failures-in": ["db:idle-kill"] };

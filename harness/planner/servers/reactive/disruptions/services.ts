@@ -46,7 +46,7 @@ export interface Stack extends PlanFacts {
 interface ServiceDisruption {
   isListed(service: Service, stack: Stack): boolean;
   /** Returns the label without the name of the service. */
-  predicate(service: Service, plan: PlanFacts): string;
+  predicate(service: Service, plan: PlanFacts, action?: Action): string;
   othersShouldServe?(service: Service, plan: PlanFacts): boolean;
   play(run: DisruptionRun, service: Service): Action | Untested;
 }
@@ -70,17 +70,20 @@ const rolls = ({ nodes }: Service, { containers }: PlanFacts): boolean => isRoll
 const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisruption>> = {
   restart: {
     isListed: ({ nodes }, stack) => stopWordOf(stack, nodes[0]!) in stack.items,
-    predicate(service, plan) {
-      if (rolls(service, plan)) return "rolling restart";
+    predicate(service, plan, action) {
+      if (rolls(service, plan) && action?.lacksSurge !== true) return "rolling restart";
       if (hasReplicas(service)) return "all stop and start";
       return hasPods(service, plan) ? "is recreated" : "stops and starts";
     },
     othersShouldServe: rolls,
     play(run, service) {
-      if (rolls(service, run.plan)) return restartInTurn(run, service.nodes);
+      const isRolling = rolls(service, run.plan);
+      const lacksSurge = isRolling && !hasReplicas(service) && !run.stage.orchestrator!.controllers!.canSurge(service.nodes[0]!);
+      if (isRolling && !lacksSurge) return restartInTurn(run, service.nodes);
       const action = restartAll(run, service, stopWordOf(run.plan, service.nodes[0]!));
-      if ("servers" in action) restartDependents(run, service.nodes);
-      return action;
+      if ("reason" in action) return action;
+      restartDependents(run, service.nodes);
+      return { ...action, lacksSurge };
     },
   },
   kill: {
@@ -156,7 +159,7 @@ export function serviceRowOf(plan: ReactivePlan, name: RowName): RowDefinition {
   const { predicate, othersShouldServe, play } = serviceDisruptions[name.slice(colon + 1) as ServiceDisruptionName];
   return {
     service: service.name,
-    label: () => `${service.name}: ${predicate(service, plan)}`,
+    label: (action) => `${service.name}: ${predicate(service, plan, action)}`,
     othersShouldServe: othersShouldServe?.(service, plan) === true,
     play: (run) => play(run, service),
   };
