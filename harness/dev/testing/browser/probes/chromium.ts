@@ -67,6 +67,7 @@ export class ChromiumProfile {
   }
 
   async run({ steps }: Probe): Promise<string> {
+    await this.reset();
     const key = `probe${++this.runs}.`;
     const results: (string | undefined)[] = [];
     for (const [name, text] of steps) {
@@ -77,9 +78,16 @@ export class ChromiumProfile {
         results.push(await tab.page.evaluate<string | undefined>(`runStep(${this.code.indexOf(text)}, "${key}")`));
       }
     }
-    // A new load takes less time than a new tab.
-    for (const name of new Set(steps.map(([tab]) => tab))) await this.tabs.get(name)?.page.reload();
     return outcomeOf(results);
+  }
+
+  /** Closes all tabs, and removes the origin's data. A tab that stayed open would keep the service worker of an earlier probe alive. */
+  private async reset(): Promise<void> {
+    for (const { page } of this.tabs.values()) await page.close();
+    this.tabs.clear();
+    const session = await this.context.newCDPSession(this.context.pages()[0]!);
+    await session.send("Storage.clearDataForOrigin", { origin: this.origin, storageTypes: "all" });
+    await session.detach();
   }
 
   /** Returns the value of an expression in the server's start page. */
