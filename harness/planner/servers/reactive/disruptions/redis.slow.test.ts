@@ -73,8 +73,10 @@ describe("a primary that stays down", () => {
     expect(said).toMatch(/returns during failover [\d.]+ s [1-9]\d+ of \d+ \([\d.]+ s of writes\)/);
   });
 
-  it("is spared with a warning if `connect` names no other server", async () => {
-    expect((await lose(compose(pair()), "redis://a")).said).toMatch(/warning: `failover` was not tested.* Add b to its hosts/);
+  it("is spared if `connect` names no other server, which is inconclusive", async () => {
+    const { status, said } = await lose(compose(pair()), "redis://a", "--runs 2");
+    expect(said).toMatch(/not tested: `failover`, because clients cannot follow a takeover.* Add b to its hosts/);
+    expect([status, said]).toEqual([3, expect.stringContaining("{ code: claim-not-tested, at: failover }")]);
   });
 });
 

@@ -10,7 +10,12 @@ const timeout = (us: number) => `setsockopt(D, 1, $_, pack("qq", 0, ${us})) for 
 
 describe("a rollout", () => {
   /** Each connection has a process, and a response takes 0.3 s. */
-  async function rollOut(onStop: string, whenIdle = "exit", limits: object = { "no-failures-in": ["web:restart"] }) {
+  async function rollOut(
+    onStop: string,
+    whenIdle = "exit",
+    limits: object = { "no-failures-in": ["web:restart"] },
+    options = "",
+  ) {
     const server =
       program(`${listen} $SIG{TERM} = sub { close L; kill "USR1", -$$; ${onStop}; exit }; setpgrp; $SIG{USR1} = sub {};
       while (accept(C, L)) {
@@ -29,7 +34,7 @@ describe("a rollout", () => {
     const system = { kubernetes: "web.json", images: ["images.tar"], connect: "http://web/", supports: ["recreation"] };
     const rest = { faults: ["tolerated"], limits, strategy: "disruptions", runs: 3 };
     write("s.yaml", JSON.stringify({ ...system, ...rest }));
-    return seedquake("run s.yaml --workers 1 --shrink none --bail");
+    return seedquake(`run s.yaml --workers 1 --shrink none --bail ${options}`.trim());
   }
 
   it("fails the requests that a server drops at its stop, although they succeed when sent again", async () => {
@@ -46,7 +51,7 @@ describe("a rollout", () => {
   });
 
   it("only lists them under failed-requests", async () => {
-    const { status, said } = await rollOut("", "exit", { "failed-requests": 0 });
+    const { status, said } = await rollOut("", "exit", { "failed-requests": 0 }, "--verbose");
     expect([status, said]).toEqual([0, expect.stringContaining("no-failures-in: [web:restart]")]);
   });
 
@@ -82,11 +87,11 @@ describe("a pool", () => {
   const limits = { "no-failures-in": ["db:idle-kill"] };
   const stale = web("", timeout(500_000));
   const checked = web("", timeout(500_000), '(ask("q"), ask("q"))[1]');
-  const warning = /requests failed after db had restarted and was ready again.*db:idle-kill.*1 request; 1 x HTTP 500/;
+  const gap = /not tested: requests failed after db had restarted and was ready again.*db:idle-kill.*1 request; 1 x HTTP 500/;
 
   it("that hands out a closed connection is listed", async () => {
-    const { status, said } = await compose(stale, 1, { supports });
-    expect([status, said]).toEqual([0, expect.stringMatching(warning)]);
+    const { status, said } = await compose(stale, 1, { supports }, {}, "--verbose");
+    expect([status, said]).toEqual([0, expect.stringMatching(gap)]);
   });
 
   it("that hands out a closed connection exceeds the limit on its row", async () => {
@@ -110,8 +115,8 @@ describe("a pool", () => {
   });
 
   it("that checks its connection passes", async () => {
-    const { status, said } = await compose(checked, 1, { supports, limits });
-    expect(said).not.toContain("warning");
+    const { status, said } = await compose(checked, 1, { supports, limits }, {}, "--verbose");
+    expect(said).not.toMatch(/warning|requests failed after db/);
     expect(status, said).toBe(0);
   });
 
