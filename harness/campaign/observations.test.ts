@@ -56,6 +56,13 @@ it("demands the table of a service only of a campaign that has the first seeds",
   expect(campaignOf(service, twice(paused), { baseSeed: 500 }).verdict).toBe("as expected");
 });
 
+it("does not pass a single seed that has shown a silent worker, unless that is allowed", () => {
+  const silent = runWith({ observations: [{ code: "stopped-traffic", text: "worker stopped talking to db", place: "worker" }] });
+  const campaign = campaignOf(scenarioWith(""), [silent], { asked: 1 });
+  expect([campaign.verdict, untestedIn(campaign)]).toEqual(["inconclusive", ["unchecked-work worker"]]);
+  expect(campaignOf(scenarioWith("allow: [unchecked-work]"), [silent], { asked: 1 }).verdict).toBe("as expected");
+});
+
 describe("one update of a baseline", () => {
   const isAccepted = (recorded: Campaign, now: Campaign): boolean =>
     compareWithBaseline("known.json", [now], updateBaseline([], [recorded]), false).known.has(now);

@@ -2,6 +2,7 @@
 
 import { unracedWrites } from "../check/coverage.ts";
 import { classOf } from "../observations/allow.ts";
+import { observationRows } from "../observations/codes/index.ts";
 import type { Observation } from "../observations/observation.ts";
 import { neverSucceeded } from "../run/metrics/operation-kinds.ts";
 import type { Prepared } from "../run/prepared.ts";
@@ -43,8 +44,9 @@ export function observationsOf(prepared: Prepared, totals: CampaignTotals, endin
   return [...totals.observations.data(), ...ofAllRuns].map((one): CampaignObservation => {
     const observed = classOf(one, scenario.allow);
     if (observed !== "untested") return { ...one, class: observed };
+    const isJudged = isSearch(prepared, ending) || observationRows[one.code].judgesSingleRun === true;
     // What only some runs have left untested was tested by the others.
-    const isUntested = hasGaps && isSearch(prepared, ending) && (one.runs === 0 || one.runs === totals.runs);
+    const isUntested = hasGaps && isJudged && (one.runs === 0 || one.runs === totals.runs);
     return isUntested ? { ...one, class: "untested", isInReason: true } : { ...one, class: "gap" };
   });
 }

@@ -56,6 +56,8 @@ export interface CodeRow {
   readonly place?: string;
   /** Set if its observations count only in a run that would otherwise be a violation. Other runs drop them. */
   readonly needsViolation?: true;
+  /** For the class `untested`: set if further runs cannot remove the doubt, so that it also prevents the pass of a single run. */
+  readonly judgesSingleRun?: true;
   /** For a failure that belongs to a built-in check. By default the observation's code is both the check and the code of its violation. */
   readonly violates?: {
     readonly family: "liveness" | "contract" | "checker" | "invariant";

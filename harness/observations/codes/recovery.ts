@@ -70,6 +70,7 @@ export const recoveryCodes = {
     means:
       "A service stopped its regular traffic after a disruption, and the scenario has no round trip that would show whether its work is still done.",
     place: "the service",
+    judgesSingleRun: true,
   },
   "unchecked-replica": {
     class: "untested",

@@ -69,8 +69,9 @@ describe("a worker inside the web server", () => {
     ["is only an idle connection", worker(""), false],
   ])("that %s", async (_name, server, isSilent) => {
     const { status, said } = await compose(server, 1);
-    expect(status, said).toBe(0);
-    expect(/warning: web stopped its background traffic to db/.test(said), said).toBe(isSilent);
+    expect(status, said).toBe(isSilent ? 3 : 0);
+    expect(said.includes("web stopped its background traffic to db"), said).toBe(isSilent);
+    expect(said.includes("allow: [{ code: unchecked-work, at: web }]"), said).toBe(isSilent);
   });
 });
 

@@ -35,14 +35,14 @@ async function run(handler: string, worker: string) {
   return { said: said.replace(/\s+/g, " "), notes: notes.join("\n"), rows };
 }
 
-describe("the pass of a service", () => {
+describe("the result of a service", () => {
   it("names a database that the URL skips, and a worker that has given up", async () => {
     const { said, notes, rows } = await run("true", `while ${ask}; do sleep 2; done`);
     expect(said).toContain("caused no traffic to db that differed from the background traffic");
     expect(said).toMatch(/worker stopped talking to db.*seed 1: no data in .* after "db: /);
     expect(said).toContain(", but worker stopped talking to db");
     expect(said).toContain("{ code: unchecked-work, at: worker }");
-    expect(said).toContain("not tested: lost writes and background work, disruptions of mail,");
+    expect(said).toMatch(/not tested: lost writes and background work, because .* not tested: disruptions of mail, because/);
     expect([...new Set(rows.map(({ service }) => service))]).toEqual(["db", "worker", "web"]);
     expect(rows[0]!.unreached).toMatchObject({ hasOtherTraffic: true });
     expect(notes).toContain("`supports: [failover]`, because each disrupted server");
@@ -50,8 +50,9 @@ describe("the pass of a service", () => {
   });
 
   it("has neither warning if the URL uses it, and the worker backs off", async () => {
-    const { notes } = await run(ask, `while :; do ${ask} || sleep 20; sleep 2; done`);
+    const { said, notes } = await run(ask, `while :; do ${ask} || sleep 20; sleep 2; done`);
     expect(notes).not.toMatch(/no traffic|stopped talking/);
+    expect(said).toContain("not tested: lost writes and background work, disruptions of mail,");
   });
 
   it("does not blame a cache that gets warm during the run", async () => {
