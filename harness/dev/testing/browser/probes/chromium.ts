@@ -7,7 +7,14 @@ import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Browser, type BrowserContext, type CDPSession, chromium, type Page } from "playwright-core";
+import {
+  type Browser,
+  type BrowserContext,
+  type CDPSession,
+  type ConnectOverCDPTransport,
+  chromium,
+  type Page,
+} from "playwright-core";
 import { type Action, codeOf, idleMs, isAction, outcomeOf, type Probe, pageScript, type TabName } from "./probe.ts";
 
 interface OpenTab {
@@ -24,6 +31,22 @@ const flags = [
 ];
 
 const blockingRequest = `{ const request = new XMLHttpRequest(); request.open("GET", "/block", false); request.send(); }`;
+
+/** Playwright emulates the focus in every tab, even with `noDefaults`, and such a tab is never hidden. This connection switches that off. */
+async function openTransport(url: string): Promise<ConnectOverCDPTransport> {
+  const socket = new WebSocket(url);
+  await once(socket, "open");
+  const transport: ConnectOverCDPTransport = {
+    send(message) {
+      const isOfFocus = Reflect.get(message, "method") === "Emulation.setFocusEmulationEnabled";
+      socket.send(JSON.stringify(isOfFocus ? { ...message, params: { enabled: false } } : message));
+    },
+    close: () => socket.close(),
+  };
+  socket.onmessage = ({ data }) => transport.onmessage?.(JSON.parse(String(data)) as object);
+  socket.onclose = () => transport.onclose?.();
+  return transport;
+}
 
 export class ChromiumProfile {
   private readonly folder = mkdtempSync(join(tmpdir(), "seedquake-probes-"));
@@ -96,7 +119,7 @@ export class ChromiumProfile {
   }
 
   private async connect(): Promise<void> {
-    this.browser = await chromium.connectOverCDP(`http://127.0.0.1:${await this.debuggingPort()}`, { noDefaults: true });
+    this.browser = await chromium.connectOverCDP(await openTransport(await this.debuggingUrl()), { noDefaults: true });
     this.context = this.browser.contexts()[0]!;
   }
 
@@ -112,10 +135,11 @@ export class ChromiumProfile {
     }
   }
 
-  private async debuggingPort(): Promise<number> {
+  private async debuggingUrl(): Promise<string> {
     for (let tries = 0; ; tries++) {
       try {
-        return Number(/^(\d+)\n/.exec(readFileSync(join(this.folder, "DevToolsActivePort"), "utf8"))![1]);
+        const [, port, path] = /^(\d+)\n(\/.+)/.exec(readFileSync(join(this.folder, "DevToolsActivePort"), "utf8"))!;
+        return `ws://127.0.0.1:${port}${path}`;
       } catch (error) {
         if (tries === 600) throw error;
         await sleep(100);
