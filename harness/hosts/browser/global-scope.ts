@@ -170,14 +170,12 @@ export function openScope<T extends PageTarget>(load: PageLoad, node: Runtime, t
   allowBlobUrls(load.app, load.url.origin);
   setRedirectBase(load.app, load.url);
   node.proc.showsWarningsOfNode = false;
-  const { lexical } = load.scriptGlobals;
   const scriptHost: ScriptHost = {
     proc: node.proc,
     builtin: node.builtin,
     // As in webpack, `global` is a variable of each module, but no property of the global object.
-    variables: new Proxy(Object.assign(Object.create(target) as object, { global }), {
-      get: (variables, name) => Reflect.get(name in lexical ? lexical : variables, name),
-    }),
+    variables: Object.assign(Object.create(target) as object, { global }),
+    globals: load.scriptGlobals.over(global),
     origin: load.url.origin,
     queueTask: (work) => load.post("page", work),
     rebindWith: (rebind) => bindings.add(rebind),

@@ -28,6 +28,16 @@ export class ScriptGlobals {
         throw new SyntaxError(`Identifier '${name}' has already been declared`);
   }
 
+  /** An object with the properties of `global`, and with the lexical names, which hide them. `has` decides which names it admits to having. */
+  over(global: object, has?: (name: string) => boolean): object {
+    const holderOf = (name: PropertyKey): object => (name in this.lexical ? this.lexical : global);
+    return new Proxy(global, {
+      has: (_, name) => name in this.lexical || (typeof name === "string" && has?.(name) === true),
+      get: (_, name) => Reflect.get(holderOf(name), name),
+      set: (_, name, value) => Reflect.set(holderOf(name), name, value),
+    });
+  }
+
   /** Makes a script's variable global. Returns the object that has its accessor. */
   declare(global: object, name: string, kind: DeclarationKind, accessor: Accessor): object {
     if (kind !== "lexical") this.properties.add(name);

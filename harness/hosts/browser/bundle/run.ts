@@ -10,6 +10,8 @@ import { urlPathOf } from "./urls.ts";
 /** What a bundle needs of the page in which it runs. */
 export interface ScriptHost extends Pick<Runtime, "proc" | "variables" | "builtin" | "rebindWith"> {
   readonly origin: string;
+  /** Reads and assigns any global variable, as a script's bare name does. */
+  readonly globals: object;
   queueTask(work: () => void): void;
 }
 
@@ -18,6 +20,8 @@ type Wrapper = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 
 /** What script.ts makes a bundle call. */
 interface Helpers {
+  /** Stands for the variables of live-globals.ts. */
+  readonly globals: object;
   /** Stands for `process.env`. */
   readonly env: object;
   /** The `import.meta` of the module at this path. */
@@ -37,10 +41,11 @@ interface Helpers {
   returnThis(): (this: unknown) => unknown;
 }
 
-function helpersFor({ proc, variables, builtin, origin, queueTask }: ScriptHost): Helpers {
+function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: ScriptHost): Helpers {
   const mode = proc.env["NODE_ENV"];
   const env = { MODE: mode, PROD: mode === "production", DEV: mode !== "production", SSR: false, BASE_URL: "/", ...proc.env };
   return {
+    globals,
     env: { ...proc.env },
     meta: memoized((path) => {
       const url = origin + urlPathOf(path);

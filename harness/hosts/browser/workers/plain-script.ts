@@ -122,14 +122,9 @@ export function runPlainScript(
     scriptGlobals.properties.has(name) || (kind === "var" && isOfBrowser(name)) ? name : [],
   );
   const bind = script.compiled.getOrInsertComputed(existing.join(), () => outsideProcess(() => compile(script, existing)));
-  const holderOf = (name: PropertyKey): object => (name in scriptGlobals.lexical ? scriptGlobals.lexical : global);
   const isGlobal = (name: string): boolean =>
-    isOwn(name) || name in scriptGlobals.lexical || app.published.has(name) || name === "global" || hiddenGlobals.includes(name);
-  const names = new Proxy(global, {
-    has: (_, name) => typeof name === "string" && (isGlobal(name) || script.assigned.has(name) || existing.includes(name)),
-    get: (_, name) => Reflect.get(holderOf(name), name),
-    set: (_, name, value) => Reflect.set(holderOf(name), name, value),
-  });
+    isOwn(name) || app.published.has(name) || name === "global" || hiddenGlobals.includes(name);
+  const names = scriptGlobals.over(global, (name) => isGlobal(name) || script.assigned.has(name) || existing.includes(name));
   acceptReceiver(names, global);
   // Bundles see the name too.
   const share: Share = (name, get, set) =>

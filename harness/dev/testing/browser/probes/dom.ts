@@ -51,6 +51,8 @@ const calls: Readonly<Record<string, string>> = {
     "2,1,true,own,3,true,first!,word",
   "(window.indexedDB = null)": "TypeError",
   "(history = [])": "TypeError",
+  "(indexedDB = null)": "TypeError",
+  "[escape(), TextDecoder, (moveOrigin(), origin), window.origin === location.origin]": "own,own,moved,true",
   "[typeof status, ownUrl === URL, kept(), added()]": "string,true,first,second",
   "((window.gone = 1), delete window.gone, [window.gone, typeof gone])": ",undefined",
   '((p = new KeyboardEvent("keydown", { key: "a" })), [{ ...p }.key, (() => { for (const name in p) if (name === "key") return p[name]; })()])':
@@ -97,6 +99,7 @@ export const domFiles: Readonly<Record<string, string>> = {
       <script>function base() { return "first"; } base = ((inner) => () => inner() + "!")(base);</script>
       <script>var status = 1, URL = window.URL || window.webkitURL, ownUrl = URL, added; function kept() { return "first"; }</script>
       <script>if (typeof kept !== "function") { function kept() { return "second"; } } if (!added) { function added() { return "second"; } }</script>
+      <script>function escape() { return "own"; } const TextDecoder = "own"; let origin = "own"; function moveOrigin() { origin = "moved"; }</script>
       <script>"use strict"; var total, { step } = { step: 2 }; for (var n of [step, 3]) total += n; function word() { return "second"; }</script>
       <script>addEventListener("error", (event) => (event.preventDefault(), console.log("clash", event.error.name)), { once: true });</script>
       <script>console.log("never"); const total = 0;</script>
