@@ -1,6 +1,7 @@
 /** Makes one run of a scenario: its world runs the seed's plan, and its checkers judge the recording. */
 
 import type { Reruns } from "../check/checkers/reruns.ts";
+import { withRunMask } from "../observations/run-mask.ts";
 import type { Mutation, MutationSeen } from "../sim/index.ts";
 import { withSettleOf } from "../worlds/outages.ts";
 import { forReason } from "../worlds/reasons.ts";
@@ -64,7 +65,9 @@ export function record(prepared: Prepared, seed: number, given: RunOptions): Pla
   const watchers = runWatchers();
   for (const watcher of watchers) watcher.begins?.(prepared, seed, plan);
   const beat = watchers.reduce((all, watcher) => both(all, watcher.beat), options.beat);
-  const recording = prepared.world.run(setup, plan, rootSeed(prepared.scenario, seed), beat ? { ...options, beat } : options);
+  const recording = withRunMask(prepared.mask, () =>
+    prepared.world.run(setup, plan, rootSeed(prepared.scenario, seed), beat ? { ...options, beat } : options),
+  );
   for (const watcher of watchers) watcher.ends?.();
   for (const watcher of watchers) watcher.recorded?.(prepared, seed, plan, given, recording.digest);
   return { ...recording, world: prepared.world.runs };

@@ -1,7 +1,9 @@
 /** Why a process died, in any language. */
 
+import { maskInRun } from "../../observations/run-mask.ts";
 import { shortened } from "../../text/data.ts";
 import { parseLogLine, patternOf } from "../../text/log-lines.ts";
+import type { Mask } from "../../text/secrets.ts";
 
 /** A panic, a fatal error of a language runtime, or a trap. */
 export interface Crash {
@@ -31,29 +33,29 @@ interface Ending {
   readonly unmaskedLastLine?: string | undefined;
 }
 
-/** A text with # for each number or id, so that it is the same in every run. */
-export function withoutValues(line: string): string {
-  return shortened(line.replace(/\b(?:0x)?[\da-f]*\d[\da-f]*\b|\d+/g, "#"), 200);
+/** A text with # for each number or id, so that it is the same in every run. Secrets are masked first, while they can be found. */
+export function withoutValues(line: string, mask: Mask = maskInRun): string {
+  return shortened(mask(line).replace(/\b(?:0x)?[\da-f]*\d[\da-f]*\b|\d+/g, "#"), 200);
 }
 
 /** Equal for ends with the same cause, also after an edit that moves their line. Baselines store it, so it is never reworded. */
 export function causeOf(ending: Ending): string {
-  const masked = patternOfEnding(ending);
+  const masked = patternOfEnding(ending, maskInRun);
   const { crash, lastLine, unmaskedLastLine = lastLine } = ending;
-  const unmasked = patternOfEnding({ crash: crash?.unmasked ?? crash, lastLine: unmaskedLastLine });
+  const unmasked = patternOfEnding({ crash: crash?.unmasked ?? crash, lastLine: unmaskedLastLine }, (text) => text);
   // Where the pattern leaves a secret out anyway, baselines have # for it.
   const harmless = new Set(["#", ...masked.split(" ")]);
   return unmasked.split(" ").every((word) => harmless.has(word)) ? unmasked : masked;
 }
 
-function patternOfEnding({ crash, lastLine }: Ending): string {
-  const patternIn = (line: string): string => patternOf(parseLogLine(line)).trim();
+function patternOfEnding({ crash, lastLine }: Ending, mask: Mask): string {
+  const patternIn = (line: string): string => patternOf(parseLogLine(mask(line))).trim();
   if (crash === undefined) return patternIn(lastLine ?? "an exit");
   const { message, printed, functionName, isAssertion, isAccidental } = crash;
-  const what = functionName === undefined ? withoutValues(message) : `${patternIn(message)} in ${functionName}`;
+  const what = functionName === undefined ? withoutValues(message, mask) : `${patternIn(message)} in ${functionName}`;
   if (printed === undefined || isAccidental === true) return what;
   // The condition of an assertion is in quotes, which a pattern leaves out.
-  return `${what}: ${isAssertion === true ? withoutValues(printed).replace(/\S*\//g, "") : patternIn(printed)}`;
+  return `${what}: ${isAssertion === true ? withoutValues(printed, mask).replace(/\S*\//g, "") : patternIn(printed)}`;
 }
 
 /** Stands for the last line of a process that has printed none. It is a part of signatures. */
