@@ -38,9 +38,17 @@ cases:
     writeFileSync(join(folder, "all.test.mjs"), code);
     symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
     const env = { ...process.env, NO_COLOR: "1", VITEST: undefined };
-    const args = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--root", folder, "--reporter", "json"];
-    const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: folder, env, encoding: "utf8" });
-    const result = JSON.parse(stdout.slice(stdout.indexOf("{"))) as {
+    const args = [
+      join(root, "node_modules/vitest/vitest.mjs"),
+      "run",
+      "--root",
+      folder,
+      "--reporter=json",
+      "--outputFile=a.json",
+    ];
+    const { stderr } = spawnSync(process.execPath, args, { cwd: folder, env, encoding: "utf8" });
+    const readResult = (): unknown => JSON.parse(readFileSync(join(folder, "a.json"), "utf8"));
+    const result = readResult() as {
       readonly testResults: readonly {
         readonly assertionResults: readonly {
           readonly title: string;
@@ -66,8 +74,8 @@ cases:
     expect(spawnSync(process.execPath, [cli, ...update], { cwd: folder }).status).toBe(0);
     writeFileSync(join(folder, "nap.yaml"), `${scenario}  added: { mutant: setnx-expire-del, expect: valid }\n`);
     writeFileSync(join(folder, "all.test.mjs"), code.replace("url))", 'url), { baseline: "known.json" })'));
-    const gated = spawnSync(process.execPath, args, { cwd: folder, env, encoding: "utf8" }).stdout;
-    const tests = (JSON.parse(gated.slice(gated.indexOf("{"))) as typeof result).testResults[0]!.assertionResults;
+    spawnSync(process.execPath, args, { cwd: folder, env });
+    const tests = (readResult() as typeof result).testResults[0]!.assertionResults;
     expect(tests.map(({ status }) => status)).toEqual(["passed", "passed", "failed"]);
     expect(tests[2]!.failureMessages[0]).toContain("is violated (new)");
   });
