@@ -12,7 +12,7 @@ import { faults } from "../faults/index.ts";
 import { type Catalogue, loadScenario, loadScenarios } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
-import { shrink } from "./failure/shrink/shrink.ts";
+import { type Sizes, shrink } from "./failure/shrink/shrink.ts";
 import { prepare } from "./prepare.ts";
 import type { Run } from "./run.ts";
 import { runOnce } from "./simulate.ts";
@@ -30,8 +30,10 @@ const slow = [
   "lock-redis-release-without-owner-check",
   "redlock-restarts-empty",
 ];
-/** Shrinking ends in a local minimum with one more part, since it never exchanges two operations for a fault. */
-const localMinima = ["raft-no-sessions"];
+/** Shrinking never exchanges operations for a fault. So it ends in a local minimum: two writes, and the final reads that show the older one. */
+const localMinima: Readonly<Record<string, Partial<Sizes>>> = {
+  "raft-no-sessions": { operations: 2, finalRequests: 2, faults: 0 },
+};
 const compared = byHand.filter((name) => process.env["SEEDQUAKE_ALL"] !== undefined || !slow.includes(name));
 
 const hand = (name: string): Scenario =>
@@ -76,9 +78,12 @@ describe("shrinking, compared with what is written by hand", () => {
     const failed = failureOf(scenario, own.violation!.check);
     const small = shrink(prepare(scenario, catalogue), catalogue, failed.seed, failed);
     expect(small.minimal).toBe(true);
+    if (name in localMinima) {
+      expect(small.after).toMatchObject(localMinima[name]!);
+      return;
+    }
     const [parts, ownParts] = [small.after.operations + small.after.faults, operations.length + faults.length];
-    if (localMinima.includes(name)) expect(parts).toBe(ownParts + 1);
-    else expect(parts).toBeLessThanOrEqual(ownParts);
+    expect(parts).toBeLessThanOrEqual(ownParts);
     // Each part is worth more than some heart-beats: with fewer of them a story may be longer.
     if (parts === ownParts) expect(small.after.events).toBeLessThanOrEqual(own.events * 1.5);
   });
