@@ -16,6 +16,8 @@ const options = new Set(["method", "headers", "body", "signal"]);
 const methods = new Set(["GET", "POST", "PUT", "PATCH", "DELETE"]);
 /** Covers the ports that fetch refuses. */
 const doubtfulPort = /^(?:\d{1,3}|10\d\d|17[12]\d|2049|3659|4045|4190|506[01]|6000|6566|66\d\d|10080)$/;
+/** Covers the loopback hosts, to which fetch sends `Sec-Fetch-Mode` in addition to the usual headers. */
+const loopbackHost = /^127\.|^\[|(?:^|\.)localhost\.?$/;
 const plainName = /^[a-z][a-z\d-]*$/;
 const plainValue = /^[!-~](?:[ -~]*[!-~])?$/;
 /** Headers that fetch or node:http replace, or for which they do more than send them. */
@@ -71,6 +73,7 @@ function plainUrl(input: unknown): URL | undefined {
   if (typeof input !== "string" && !(input instanceof URL)) return undefined;
   try {
     const url = new URL(input);
+    if (loopbackHost.test(url.hostname)) return undefined;
     return /^http:\/\/[^/@]+\/(?!\/)[^#]*$/.test(url.href) && !doubtfulPort.test(url.port) ? url : undefined;
   } catch {
     return undefined;

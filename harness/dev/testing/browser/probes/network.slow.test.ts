@@ -112,7 +112,19 @@ describe.skipIf(!isPresent)("outside data", { timeout: 600_000, retry: 2 }, () =
   it("a role's network does what that of Node.js does", async () => {
     const real = await inNode();
     expect(Object.keys(real)).toHaveLength(40);
-    expect(await simulate("role", calls.role, 60_000)).toEqual({ ...real, ...differences.role });
+    // Over HTTP, Node.js sends this header only to a loopback address. The real server has one, and the simulated one is another host.
+    const headers = { "request headers": String(real["request headers"]).replace(" sec-fetch-mode", "") };
+    expect(await simulate("role", calls.role, 60_000)).toEqual({ ...real, ...headers, ...differences.role });
+  });
+
+  it("a role sends the headers of Node.js to a loopback address", async () => {
+    const page = `import "./own-server.js";
+      import { net } from "./probes.js";
+      globalThis.BASE = "http://127.0.0.1:3000";
+      setTimeout(async () => console.log("headers", await net["request headers"]()), 1000);`;
+    const files = { ...filesOfWs(), "probes.js": read("probes.js"), "own-server.js": read("server.js") };
+    const { lines } = await runPage({ page, role: { page: undefined, entry: "./page.js" }, files });
+    expect(lines("tab")).toContain(`headers ${(await inNode())["request headers"]}`);
   });
 
   it.each(["page", "role"] as const)("a %s has the recorded timeouts", async (platform) => {
