@@ -39,7 +39,8 @@ const withoutImports = (path: string): string => read(path).replace(/^import\b[^
 /**
  * The tests' harness was written for Node.js, so `platformTests` lends it `assert` and files. It makes its stand-ins for DOM classes
  * cloneable by replacing `structuredClone`, which IndexedDB must then use as it does there. Its stand-in for `location` is left out,
- * because that assignment is a navigation in a page.
+ * because that assignment is a navigation in a page. `document` cannot be assigned, so it gets the members of its stand-in.
+ * With a `documentElement` of null, the test that needs a frame fails alone, and does not end the run for lack of a DOM.
  */
 function harnessScript(): string {
   return `module.exports = (report) => {
@@ -47,6 +48,7 @@ function harnessScript(): string {
     const DataCloneError = function (message) { return new DOMException(message, "DataCloneError"); };
     ${withoutImports("wpt-env.js")
       .replace(/^global\.(\w+) = (?:\1|FakeEvent);$/gm, "")
+      .replace(/^global\.document = (\{$.*?^\});/ms, "Object.assign(document, { documentElement: null }, $1);")
       .replace(/^global\.location =/m, "void")}
     platformTests.useClone(global.structuredClone);
   };`;
