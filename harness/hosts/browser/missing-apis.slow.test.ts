@@ -110,3 +110,8 @@ describe("the globals of Node.js", () => {
     expect(run.verdict).toBe("invalid");
   });
 });
+
+it("a page without a DOM can replace its document", async () => {
+  const page = 'globalThis.document = { createElement: () => "own" }; console.log(document.createElement("p"));';
+  expect((await runPage({ page })).lines("tab")).toEqual(["own"]);
+});
