@@ -100,7 +100,7 @@ function asGlobalObject<T extends object>(target: T, load: PageLoad, missing: Mi
       return true;
     },
     deleteProperty(_, name) {
-      if (!Reflect.deleteProperty(target, name)) return false;
+      if (load.scriptGlobals.properties.has(String(name)) || !Reflect.deleteProperty(target, name)) return false;
       if (typeof name !== "string" || name in load.scriptGlobals.lexical) return true;
       if (ownNames.has(name)) bindings.set(name, undefined);
       else load.app.published.delete(name);

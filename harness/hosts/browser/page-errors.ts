@@ -9,6 +9,7 @@ import { evidenceOf, failureBehind, isOwnAbort, isPlatformError } from "../nodej
 import { blameLack } from "../nodejs/lacking.ts";
 import { lineOfError } from "../nodejs/places.ts";
 import { dispatch, dispatchInScript, eventClasses } from "./apis/events.ts";
+import { liveGlobal } from "./bundle/live-globals.ts";
 import type { MissingApis } from "./missing-apis.ts";
 import type { PageLoad } from "./page-load.ts";
 
@@ -33,7 +34,7 @@ export function describeThrown(thrown: unknown): string {
     const text = isPlain
       ? inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: true, customInspect: false })
       : String(value);
-    return shortened(text.trim().split("\n", 1)[0]!, 200);
+    return shortened(text.trim().split("\n", 1)[0]!.replaceAll(liveGlobal, ""), 200);
   } catch {
     return "an object";
   }

@@ -24,7 +24,7 @@ import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts"
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
 import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
-import { liveGlobalsOf } from "./live-globals.ts";
+import { liveGlobal, liveGlobalsOf } from "./live-globals.ts";
 import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfHtml, siteOfScript } from "./site.ts";
@@ -51,7 +51,7 @@ const [javaScript, typeScript] = [
   [".ts", ".mts", ".tsx"],
 ];
 
-function buildOptions(entry: string, { from, mode, isWorker, html }: ScriptOptions) {
+function buildOptions(entry: string, { from, mode, isWorker, html, globals }: ScriptOptions) {
   const main = (isWorker ? undefined : html?.main) ?? entry;
   const tsconfig = isPath(main) ? referencedConfigOf(main) : undefined;
   return {
@@ -75,7 +75,9 @@ function buildOptions(entry: string, { from, mode, isWorker, html }: ScriptOptio
       "process.env": `${helpers}.env`,
       "import.meta.glob": globFunction,
       ...Object.fromEntries((isWorker ? workerHandlers : pageHandlers).map((name) => [name, `globalThis.${name}`])),
-      ...Object.fromEntries((isWorker ? [] : liveGlobalsOf(html?.document)).map((name) => [name, `${helpers}.globals.${name}`])),
+      ...Object.fromEntries(
+        liveGlobalsOf(globals, isWorker ? undefined : html?.document).map((name) => [name, liveGlobal + name]),
+      ),
     },
     keepNames: true,
     banner: { js: scriptHead },

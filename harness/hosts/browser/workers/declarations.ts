@@ -19,7 +19,11 @@ type Loop = ForStatement | ForInStatement | ForOfStatement;
 
 export type Edit = readonly [start: number, end: number, text: string];
 
-export type GlobalFunction = FunctionDeclaration & { readonly isInBlock: boolean };
+export interface GlobalFunction extends FunctionDeclaration {
+  readonly isInBlock: boolean;
+  /** Where its block begins. Undefined at the top level, and for a function directly in `case` or `if`. */
+  readonly blockStart: number | undefined;
+}
 
 export interface Declarations {
   readonly kinds: ReadonlyMap<string, DeclarationKind>;
@@ -45,8 +49,9 @@ function namesIn(pattern: Pattern | null): string[] {
   }
 }
 
-/** `loop`: the statement in whose head it stands. */
-function toAssignments({ start, end }: VariableDeclaration, loop: AnyNode | undefined, text: string): Edit[] {
+/** `parent`: its block, or the loop in whose head it stands. */
+function toAssignments({ start, end }: VariableDeclaration, parent: AnyNode | undefined, text: string): Edit[] {
+  const loop = parent?.type === "BlockStatement" ? undefined : parent;
   // The comma lets a statement begin with a pattern, as in `0, { a } = b`.
   const keyword: Edit = [start, start + "var".length, loop === undefined || loop.type === "ForStatement" ? "0, " : "   "];
   // Without a semicolon, a parenthesis on the next line would call the last name.
@@ -57,19 +62,24 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
   const kinds = new Map<string, DeclarationKind>();
   const varEdits: Edit[] = [];
   const functions: GlobalFunction[] = [];
-  const loops = new Map<unknown, AnyNode>();
+  const parents = new Map<unknown, AnyNode>();
   const noteLoop = (node: Loop, state: undefined, visit: WalkerCallback<undefined>): void => {
-    loops.set(node.type === "ForStatement" ? node.init : node.left, node);
+    parents.set(node.type === "ForStatement" ? node.init : node.left, node);
     base[node.type]!(node as never, state, visit);
   };
   recursive<undefined>(program, undefined, {
     ...{ ForStatement: noteLoop, ForInStatement: noteLoop, ForOfStatement: noteLoop, Function() {}, Class() {} },
+    BlockStatement(node, state, visit) {
+      for (const statement of node.body) parents.set(statement, node);
+      base.BlockStatement!(node, state, visit);
+    },
     FunctionDeclaration(node) {
       const isInBlock = !program.body.includes(node as FunctionDeclaration);
-      if (!isInBlock || !isStrict) functions.push({ ...(node as FunctionDeclaration), isInBlock });
+      if (!isInBlock || !isStrict)
+        functions.push({ ...(node as FunctionDeclaration), isInBlock, blockStart: parents.get(node)?.start });
     },
     VariableDeclaration(node) {
-      if (node.kind === "var") varEdits.push(...toAssignments(node, loops.get(node), text));
+      if (node.kind === "var") varEdits.push(...toAssignments(node, parents.get(node), text));
       else if (!program.body.includes(node)) return;
       for (const name of node.declarations.flatMap(({ id }) => namesIn(id)))
         kinds.set(name, node.kind === "var" ? "var" : "lexical");

@@ -79,10 +79,13 @@ function shareStatements(name: string, kind: DeclarationKind, exists: boolean): 
 const assignRenamed = (name: string): string =>
   `${name} = Object.defineProperty(${ownPrefix}${name}, "name", { value: "${name}" });`;
 
-/** A function in a block becomes global when the script reaches it. */
-function renameFunction({ id, start, end, isInBlock }: GlobalFunction): Edit[] {
+/** A function in a block is known in all of that block, and becomes global when the script reaches it. */
+function renameFunction({ id, start, end, isInBlock, blockStart }: GlobalFunction): Edit[] {
   const rename: Edit = [id.start, id.start, ownPrefix];
-  return isInBlock ? [[start, start, "{"], rename, [end, end, `${assignRenamed(id.name)}}`]] : [rename];
+  if (!isInBlock) return [rename];
+  const [declare, publish] = [`let ${assignRenamed(id.name)}`, `__names.${id.name} = ${id.name};`];
+  if (blockStart === undefined) return [[start, start, `{${declare}`], rename, [end, end, `${publish}}`]];
+  return [[blockStart + 1, blockStart + 1, declare], rename, [end, end, publish]];
 }
 
 /** `existing`: the names that it declares, and that are global already. */

@@ -283,3 +283,11 @@ test("a var hides what a worker only inherits", async () => {
   const { lines } = await runPage({ page: `${start("worker.js", "{}")}.onmessage = ({ data }) => console.log(data);`, files });
   expect(lines("tab")).toEqual(["1,undefined"]);
 });
+
+test("a module of a worker cannot assign indexedDB, and an error names a global as the page does", async () => {
+  const files = { "worker.js": "export {}; try { indexedDB = null; } catch (error) { postMessage(error.name); }" };
+  const page = `${start("worker.js", '{ type: "module" }')}.onmessage = ({ data }) => { console.log(data); navigator.onLine(); };`;
+  const { run, lines } = await runPage({ page, files });
+  expect(lines("tab")[0]).toBe("TypeError");
+  expect(run.violation?.sentence).toContain("TypeError: navigator.onLine is not a function");
+});

@@ -51,6 +51,7 @@ const calls: Readonly<Record<string, string>> = {
     "2,1,true,own,3,true,first!,word",
   "(window.indexedDB = null)": "TypeError",
   "(history = [])": "TypeError",
+  '[calls, Reflect.deleteProperty(window, "calls")]': "1,2,false",
   "(indexedDB = null)": "TypeError",
   "[escape(), TextDecoder, (moveOrigin(), origin), window.origin === location.origin]": "own,own,moved,true",
   "[typeof status, ownUrl === URL, kept(), added()]": "string,true,first,second",
@@ -100,6 +101,8 @@ export const domFiles: Readonly<Record<string, string>> = {
       <script>var status = 1, URL = window.URL || window.webkitURL, ownUrl = URL, added; function kept() { return "first"; }</script>
       <script>if (typeof kept !== "function") { function kept() { return "second"; } } if (!added) { function added() { return "second"; } }</script>
       <script>function escape() { return "own"; } const TextDecoder = "own"; let origin = "own"; function moveOrigin() { origin = "moved"; }</script>
+      <script>var calls = []; if (calls) { init(); function init() { calls.push(1); } }</script>
+      <script>if (calls) { init(); function init() { calls.push(2); } }</script>
       <script>"use strict"; var total, { step } = { step: 2 }; for (var n of [step, 3]) total += n; function word() { return "second"; }</script>
       <script>addEventListener("error", (event) => (event.preventDefault(), console.log("clash", event.error.name)), { once: true });</script>
       <script>console.log("never"); const total = 0;</script>
