@@ -111,7 +111,8 @@ describe("the globals of Node.js", () => {
   });
 });
 
-it("a page without a DOM can replace its document", async () => {
-  const page = 'globalThis.document = { createElement: () => "own" }; console.log(document.createElement("p"));';
+it("a page can replace its document with Object.defineProperty", async () => {
+  const page = `Object.defineProperty(globalThis, "document", { value: { createElement: () => "own" } });
+    console.log(document.createElement("p"));`;
   expect((await runPage({ page })).lines("tab")).toEqual(["own"]);
 });

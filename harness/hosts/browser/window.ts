@@ -94,8 +94,6 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
     });
   for (const name of ["name", "status"]) defineText(load, target, name);
   protectGlobals(window);
-  // A page without a DOM may bring a substitute for it.
-  if (dom === undefined) Object.defineProperty(target, "document", { writable: true });
   handleErrors(load, window, missing);
   const { BeforeUnloadEvent, PageTransitionEvent } = eventClasses;
   const types = { beforeunload: BeforeUnloadEvent, pagehide: PageTransitionEvent, unload: Event };

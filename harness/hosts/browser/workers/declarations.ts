@@ -20,9 +20,8 @@ type Loop = ForStatement | ForInStatement | ForOfStatement;
 export type Edit = readonly [start: number, end: number, text: string];
 
 export interface GlobalFunction extends FunctionDeclaration {
-  readonly isInBlock: boolean;
-  /** Where its block begins. Undefined at the top level, and for a function directly in `case` or `if`. */
-  readonly blockStart: number | undefined;
+  /** The statement in whose scope it is declared. That is the function itself after a bare `if`, and undefined at the top level. */
+  readonly scope: AnyNode | undefined;
 }
 
 export interface Declarations {
@@ -31,6 +30,8 @@ export interface Declarations {
   readonly varEdits: readonly Edit[];
   readonly functions: readonly GlobalFunction[];
 }
+
+export const ownPrefix = "__own_";
 
 function namesIn(pattern: Pattern | null): string[] {
   switch (pattern?.type) {
@@ -51,7 +52,7 @@ function namesIn(pattern: Pattern | null): string[] {
 
 /** `parent`: its block, or the loop in whose head it stands. */
 function toAssignments({ start, end }: VariableDeclaration, parent: AnyNode | undefined, text: string): Edit[] {
-  const loop = parent?.type === "BlockStatement" ? undefined : parent;
+  const loop = parent?.type.startsWith("For") === true ? parent : undefined;
   // The comma lets a statement begin with a pattern, as in `0, { a } = b`.
   const keyword: Edit = [start, start + "var".length, loop === undefined || loop.type === "ForStatement" ? "0, " : "   "];
   // Without a semicolon, a parenthesis on the next line would call the last name.
@@ -73,10 +74,15 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
       for (const statement of node.body) parents.set(statement, node);
       base.BlockStatement!(node, state, visit);
     },
-    FunctionDeclaration(node) {
-      const isInBlock = !program.body.includes(node as FunctionDeclaration);
-      if (!isInBlock || !isStrict)
-        functions.push({ ...(node as FunctionDeclaration), isInBlock, blockStart: parents.get(node)?.start });
+    SwitchStatement(node, state, visit) {
+      for (const statement of node.cases.flatMap(({ consequent }) => consequent)) parents.set(statement, node);
+      base.SwitchStatement!(node, state, visit);
+    },
+    FunctionDeclaration(given) {
+      const node = given as FunctionDeclaration;
+      if (program.body.includes(node)) functions.push({ ...node, scope: undefined });
+      // In code that is not strict, an ordinary function in a block is also a variable.
+      else if (!isStrict && !node.async && !node.generator) functions.push({ ...node, scope: parents.get(node) ?? node });
     },
     VariableDeclaration(node) {
       if (node.kind === "var") varEdits.push(...toAssignments(node, parents.get(node), text));
@@ -85,12 +91,37 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
         kinds.set(name, node.kind === "var" ? "var" : "lexical");
     },
   });
-  // In code that is not strict, a function in a block is also a variable.
-  for (const { id, isInBlock } of functions) kinds.set(id.name, isInBlock ? (kinds.get(id.name) ?? "var") : "function");
+  for (const { id, scope } of functions) kinds.set(id.name, scope === undefined ? "function" : (kinds.get(id.name) ?? "var"));
   for (const node of program.body) if (node.type === "ClassDeclaration") kinds.set(node.id.name, "lexical");
   return { kinds, varEdits, functions };
 }
 
+/** A `let` around the scope of a function keeps the function from becoming a variable of the whole script. */
+function confine({ id, scope }: GlobalFunction): Edit[] {
+  if (scope === undefined) return [];
+  const { type, start, end } = scope;
+  if (type === "BlockStatement")
+    return [
+      [start + 1, start + 1, `let ${id.name}; {`],
+      [end - 1, end - 1, "}"],
+    ];
+  return [
+    [start, start, `{ let ${id.name}; {`],
+    [end, end, "}}"],
+  ];
+}
+
+/**
+ * The edits for functions whose names are global already. One at the top level gets `ownPrefix`, and the caller assigns it. One in a block is
+ * assigned to the object `names` when the script reaches it.
+ */
+export function editsOfFunctions(functions: readonly GlobalFunction[], names: string): Edit[] {
+  const publish = ({ id, end, scope }: GlobalFunction): Edit =>
+    scope === undefined ? [id.start, id.start, ownPrefix] : [end, end, `${names}.${id.name} = ${id.name};`];
+  return [...functions.map(publish), ...functions.flatMap(confine)];
+}
+
+/** Insertions at the same place keep their order. */
 export function applyEdits(text: string, edits: readonly Edit[]): string {
   let [result, last] = ["", 0];
   for (const [start, end, replacement] of edits.toSorted((a, b) => a[0] - b[0] || a[1] - b[1])) {

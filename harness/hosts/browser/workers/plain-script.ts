@@ -28,7 +28,8 @@ import {
   type Declarations,
   declarationsOf,
   type Edit,
-  type GlobalFunction,
+  editsOfFunctions,
+  ownPrefix,
 } from "./declarations.ts";
 
 type Share = (name: string, get: Accessor["get"], set: Accessor["set"]) => void;
@@ -49,7 +50,6 @@ interface Parsed extends Declarations {
 /** By the type, the file and the text. A page may write new code in every run, so only so many are kept. */
 const known = new Map<string, Parsed>();
 const maxKnown = 200;
-const ownPrefix = "__own_";
 
 async function refuseImport(url: unknown): Promise<never> {
   refuse(`a classic script imports ${JSON.stringify(String(url))}, which the simulated browser can do only in a module`);
@@ -73,19 +73,7 @@ function parseScript(text: string, file: string, isModule: boolean, map: string 
 function shareStatements(name: string, kind: DeclarationKind, exists: boolean): string {
   if (!exists)
     return `${kind === "var" ? `var ${name};` : ""} __share("${name}", () => ${name}, (__value) => { ${name} = __value; });`;
-  return kind === "function" ? assignRenamed(name) : "";
-}
-
-const assignRenamed = (name: string): string =>
-  `${name} = Object.defineProperty(${ownPrefix}${name}, "name", { value: "${name}" });`;
-
-/** A function in a block is known in all of that block, and becomes global when the script reaches it. */
-function renameFunction({ id, start, end, isInBlock, blockStart }: GlobalFunction): Edit[] {
-  const rename: Edit = [id.start, id.start, ownPrefix];
-  if (!isInBlock) return [rename];
-  const [declare, publish] = [`let ${assignRenamed(id.name)}`, `__names.${id.name} = ${id.name};`];
-  if (blockStart === undefined) return [[start, start, `{${declare}`], rename, [end, end, `${publish}}`]];
-  return [[blockStart + 1, blockStart + 1, declare], rename, [end, end, publish]];
+  return kind === "function" ? `${name} = Object.defineProperty(${ownPrefix}${name}, "name", { value: "${name}" });` : "";
 }
 
 /** `existing`: the names that it declares, and that are global already. */
@@ -96,7 +84,10 @@ function compile(script: Parsed, existing: readonly string[]): Bind {
   const body = applyEdits(text, [
     ...imports.map((start): Edit => [start, start + "import".length, "__load"]),
     ...(existing.length === 0 ? [] : varEdits),
-    ...functions.filter(({ id }) => existing.includes(id.name)).flatMap(renameFunction),
+    ...editsOfFunctions(
+      functions.filter(({ id }) => existing.includes(id.name)),
+      "__names",
+    ),
   ]);
   const code = `${head}\n${body.replace(/^#!/, "//")}\n};`;
   return compileFunction(code, ["__names", "__share", "__load"], { filename: file, lineOffset: -1 }) as Bind;

@@ -51,7 +51,7 @@ const calls: Readonly<Record<string, string>> = {
     "2,1,true,own,3,true,first!,word",
   "(window.indexedDB = null)": "TypeError",
   "(history = [])": "TypeError",
-  '[calls, Reflect.deleteProperty(window, "calls")]': "1,2,false",
+  '[calls, Reflect.deleteProperty(window, "calls")]': "1,2,4,5,5,6,false",
   "(indexedDB = null)": "TypeError",
   "[escape(), TextDecoder, (moveOrigin(), origin), window.origin === location.origin]": "own,own,moved,true",
   "[typeof status, ownUrl === URL, kept(), added()]": "string,true,first,second",
@@ -103,6 +103,8 @@ export const domFiles: Readonly<Record<string, string>> = {
       <script>function escape() { return "own"; } const TextDecoder = "own"; let origin = "own"; function moveOrigin() { origin = "moved"; }</script>
       <script>var calls = []; if (calls) { init(); function init() { calls.push(1); } }</script>
       <script>if (calls) { init(); function init() { calls.push(2); } }</script>
+      <script>if (calls){init();function init(){calls.push(3)}function init(){calls.push(4)}}switch (1) { case 1: init(); function init() { calls.push(5); } }</script>
+      <script>if (calls) { async function init() {} } init(); if (calls) function init() { calls.push(6); } init();</script>
       <script>"use strict"; var total, { step } = { step: 2 }; for (var n of [step, 3]) total += n; function word() { return "second"; }</script>
       <script>addEventListener("error", (event) => (event.preventDefault(), console.log("clash", event.error.name)), { once: true });</script>
       <script>console.log("never"); const total = 0;</script>
