@@ -111,8 +111,13 @@ describe("the globals of Node.js", () => {
   });
 });
 
-it("a page can replace its document with Object.defineProperty", async () => {
+it("a page without a DOM can replace its document with Object.defineProperty", async () => {
   const page = `Object.defineProperty(globalThis, "document", { value: { createElement: () => "own" } });
     console.log(document.createElement("p"));`;
   expect((await runPage({ page })).lines("tab")).toEqual(["own"]);
+});
+
+it("a page without a DOM that assigns its document has no verdict", async () => {
+  const { run } = await runPage({ page: "if (!document.createElement) globalThis.document = {};" });
+  expect(run).toMatchObject({ verdict: "unknown", unknown: expect.stringContaining("assigns `document`") });
 });

@@ -1,6 +1,7 @@
 /** The global object of one load of a page. */
 
 import { nodeHostKey } from "../common/node-host.ts";
+import { refuse } from "../nodejs/builtins/refused.ts";
 import { defineHandlers } from "../nodejs/events.ts";
 import { publishAccessor } from "../nodejs/globals.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
@@ -71,6 +72,11 @@ function defineText(load: PageLoad, window: Window, name: string): void {
   );
 }
 
+/** No browser allows the assignment. But a page may make it only because it has found no DOM, so it must not be blamed. */
+function refuseDocument(): never {
+  refuse("the page assigns `document`, which no browser allows; to give it a DOM, name its HTML file under `page`");
+}
+
 /** `node`: the runtime of the process as a Node.js program. `reload`: what `location.reload` does. */
 export function openWindow(load: PageLoad, node: Runtime, reload: () => void): PageWindow {
   const target = new Window();
@@ -94,6 +100,11 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
     });
   for (const name of ["name", "status"]) defineText(load, target, name);
   protectGlobals(window);
+  Object.defineProperty(
+    target,
+    "document",
+    dom === undefined ? { get: () => document, set: refuseDocument } : { configurable: false },
+  );
   handleErrors(load, window, missing);
   const { BeforeUnloadEvent, PageTransitionEvent } = eventClasses;
   const types = { beforeunload: BeforeUnloadEvent, pagehide: PageTransitionEvent, unload: Event };

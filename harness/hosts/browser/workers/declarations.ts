@@ -50,6 +50,11 @@ function namesIn(pattern: Pattern | null): string[] {
   }
 }
 
+function lexicalNamesOf(node: AnyNode): string[] {
+  if (node.type === "ClassDeclaration") return [node.id!.name];
+  return node.type === "VariableDeclaration" && node.kind !== "var" ? node.declarations.flatMap(({ id }) => namesIn(id)) : [];
+}
+
 /** `parent`: its block, or the loop in whose head it stands. */
 function toAssignments({ start, end }: VariableDeclaration, parent: AnyNode | undefined, text: string): Edit[] {
   const loop = parent?.type.startsWith("For") === true ? parent : undefined;
@@ -63,6 +68,8 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
   const kinds = new Map<string, DeclarationKind>();
   const varEdits: Edit[] = [];
   const functions: GlobalFunction[] = [];
+  /** For each block around the current node. */
+  const lexicalNames: string[][] = [];
   const parents = new Map<unknown, AnyNode>();
   const noteLoop = (node: Loop, state: undefined, visit: WalkerCallback<undefined>): void => {
     parents.set(node.type === "ForStatement" ? node.init : node.left, node);
@@ -72,7 +79,9 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
     ...{ ForStatement: noteLoop, ForInStatement: noteLoop, ForOfStatement: noteLoop, Function() {}, Class() {} },
     BlockStatement(node, state, visit) {
       for (const statement of node.body) parents.set(statement, node);
+      lexicalNames.push(node.body.flatMap(lexicalNamesOf));
       base.BlockStatement!(node, state, visit);
+      lexicalNames.pop();
     },
     SwitchStatement(node, state, visit) {
       for (const statement of node.cases.flatMap(({ consequent }) => consequent)) parents.set(statement, node);
@@ -81,32 +90,32 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
     FunctionDeclaration(given) {
       const node = given as FunctionDeclaration;
       if (program.body.includes(node)) functions.push({ ...node, scope: undefined });
-      // In code that is not strict, an ordinary function in a block is also a variable.
-      else if (!isStrict && !node.async && !node.generator) functions.push({ ...node, scope: parents.get(node) ?? node });
+      // In code that is not strict, an ordinary function in a block is also a variable, unless a block around it has that name.
+      else if (!isStrict && !node.async && !node.generator && !lexicalNames.flat().includes(node.id.name))
+        functions.push({ ...node, scope: parents.get(node) ?? node });
     },
     VariableDeclaration(node) {
-      if (node.kind === "var") varEdits.push(...toAssignments(node, parents.get(node), text));
-      else if (!program.body.includes(node)) return;
-      for (const name of node.declarations.flatMap(({ id }) => namesIn(id)))
-        kinds.set(name, node.kind === "var" ? "var" : "lexical");
+      if (node.kind !== "var") return;
+      varEdits.push(...toAssignments(node, parents.get(node), text));
+      for (const name of node.declarations.flatMap(({ id }) => namesIn(id))) kinds.set(name, "var");
     },
   });
   for (const { id, scope } of functions) kinds.set(id.name, scope === undefined ? "function" : (kinds.get(id.name) ?? "var"));
-  for (const node of program.body) if (node.type === "ClassDeclaration") kinds.set(node.id.name, "lexical");
+  for (const name of program.body.flatMap(lexicalNamesOf)) kinds.set(name, "lexical");
   return { kinds, varEdits, functions };
 }
 
-/** A `let` around the scope of a function keeps the function from becoming a variable of the whole script. */
-function confine({ id, scope }: GlobalFunction): Edit[] {
-  if (scope === undefined) return [];
-  const { type, start, end } = scope;
+/** A `let` around the scope of a function keeps the function from becoming a variable of the whole script. Returns the opening and the closing edit. */
+function confine(name: string, { type, start, end }: AnyNode, names: string): readonly [Edit, Edit] {
+  // The expression of a `switch` sees this variable.
+  const open = `let ${name} = ${names}.${name}; {`;
   if (type === "BlockStatement")
     return [
-      [start + 1, start + 1, `let ${id.name}; {`],
+      [start + 1, start + 1, open],
       [end - 1, end - 1, "}"],
     ];
   return [
-    [start, start, `{ let ${id.name}; {`],
+    [start, start, `{ ${open}`],
     [end, end, "}}"],
   ];
 }
@@ -118,7 +127,9 @@ function confine({ id, scope }: GlobalFunction): Edit[] {
 export function editsOfFunctions(functions: readonly GlobalFunction[], names: string): Edit[] {
   const publish = ({ id, end, scope }: GlobalFunction): Edit =>
     scope === undefined ? [id.start, id.start, ownPrefix] : [end, end, `${names}.${id.name} = ${id.name};`];
-  return [...functions.map(publish), ...functions.flatMap(confine)];
+  const outerFirst = functions.filter(({ scope }) => scope !== undefined).toSorted((a, b) => a.scope!.start - b.scope!.start);
+  const pairs = outerFirst.map(({ id, scope }) => confine(id.name, scope!, names));
+  return [...functions.map(publish), ...pairs.map(([, close]) => close), ...pairs.map(([open]) => open)];
 }
 
 /** Insertions at the same place keep their order. */

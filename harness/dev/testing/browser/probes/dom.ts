@@ -51,7 +51,8 @@ const calls: Readonly<Record<string, string>> = {
     "2,1,true,own,3,true,first!,word",
   "(window.indexedDB = null)": "TypeError",
   "(history = [])": "TypeError",
-  '[calls, Reflect.deleteProperty(window, "calls")]': "1,2,4,5,5,6,false",
+  '[calls, Reflect.deleteProperty(window, "calls")]': "1,2,4,5,5,6,7,7,false",
+  'Object.defineProperty(window, "document", { value: p })': "TypeError",
   "(indexedDB = null)": "TypeError",
   "[escape(), TextDecoder, (moveOrigin(), origin), window.origin === location.origin]": "own,own,moved,true",
   "[typeof status, ownUrl === URL, kept(), added()]": "string,true,first,second",
@@ -105,6 +106,8 @@ export const domFiles: Readonly<Record<string, string>> = {
       <script>if (calls) { init(); function init() { calls.push(2); } }</script>
       <script>if (calls){init();function init(){calls.push(3)}function init(){calls.push(4)}}switch (1) { case 1: init(); function init() { calls.push(5); } }</script>
       <script>if (calls) { async function init() {} } init(); if (calls) function init() { calls.push(6); } init();</script>
+      <script>if(calls){switch(typeof init){case "function":function init(){calls.push(7)}}function wrapped(){init();return base()}}wrapped();
+        { const init = 0; if (calls) { function init() {} } } init(); function wrapped() { return base(); } wrapped = () => base();</script>
       <script>"use strict"; var total, { step } = { step: 2 }; for (var n of [step, 3]) total += n; function word() { return "second"; }</script>
       <script>addEventListener("error", (event) => (event.preventDefault(), console.log("clash", event.error.name)), { once: true });</script>
       <script>console.log("never"); const total = 0;</script>
