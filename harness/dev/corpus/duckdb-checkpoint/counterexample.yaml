@@ -1,4 +1,4 @@
-# liveness is violated: c1 (asking: write 135000001), c2 (asking: write 135000002), c3 (asking: write 135000003) were not answered within 20s after everything had healed at 1.005s, except with errors; the last error was: error: IO Error: Could not read enough bytes from file "/data/db": attempted to read 262144 bytes from location 1060864
+# liveness is violated: c1 (asking: write 111000001), c2 (asking: write 111000002), c3 (asking: write 111000003) were not answered within 20s after everything had healed at 1.005s, except with errors; the last error was: error: IO Error: Could not read enough bytes from file "/data/db": attempted to read 262144 bytes from location 1060864
 format: 12
 edition: 15
 violated: liveness

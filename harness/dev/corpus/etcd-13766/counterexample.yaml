@@ -1,10 +1,10 @@
-# agree change.what per revision is violated: c2 recorded "change" { revision: 10, what: "2 to 22" } at 3888 ms, and then c1 recorded "change" { revision: 10, what: "1 to 24" } at 4550 ms.
+# agree change.what per revision is violated: c2 recorded "change" { revision: 10, what: "2 to 22" } at 3880 ms, and then c1 recorded "change" { revision: 10, what: "1 to 24" } at 4512 ms.
 format: 12
 edition: 15
 violated: agree change.what per revision
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./no-maintenance.app.ts"
-program-hash: "sha256:31e9a024c830df3f"
+program-hash: "sha256:8e7bc8ce6f19e524"
 nodes: [etcd1, etcd2, etcd3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:

@@ -1,10 +1,10 @@
-# only-grows seen.revision is violated: c1 recorded "seen" { revision: 8 } at 1223 ms, and then c1 recorded "seen" { revision: 7 } at 1844 ms.
+# only-grows seen.revision is violated: c1 recorded "seen" { revision: 8 } at 1223 ms, and then c1 recorded "seen" { revision: 7 } at 1695 ms.
 format: 12
 edition: 15
 violated: only-grows seen.revision
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./etcd.app.ts"
-program-hash: "sha256:55f2566b2357519e"
+program-hash: "sha256:728722faeb023b8f"
 nodes: [etcd]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:

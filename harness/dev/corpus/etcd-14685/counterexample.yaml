@@ -1,10 +1,10 @@
-# agree change.what per revision is violated: c2 recorded "change" { revision: 122, what: "1 to 425" } at 6178 ms, and then c1 recorded "change" { revision: 122, what: "1 to 340" } at 6224 ms.
+# agree change.what per revision is violated: c2 recorded "change" { revision: 117, what: "2 to 427" } at 6123 ms, and then c1 recorded "change" { revision: 117, what: "2 to 336" } at 6189 ms.
 format: 12
 edition: 15
 violated: agree change.what per revision
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./etcd.app.ts"
-program-hash: "sha256:1ae534e49904744a"
+program-hash: "sha256:41efa3d25838eb26"
 nodes: [etcd1, etcd2, etcd3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:

@@ -1,10 +1,10 @@
-# watches is violated: early-progress: The watch c3's "watch #25 with progress from revision 180 -> ok" was told in c3's "poll #25 -> progress 190, 180, 181, ..., 190, 191, 192" that it had all up to revision 190, but lacked revision 180, k3 = 489, which c1's "put k3 = 489 -> revision 180" shows.
+# watches is violated: early-progress: The watch c3's "watch #25 with progress from revision 175 -> ok" was told in c3's "poll #25 -> progress 185, 175, 176, ..., 185, 186, 187" that it had all up to revision 185, but lacked revision 175, k3 = 489, which c1's "put k3 = 489 -> revision 175" shows.
 format: 12
 edition: 15
 violated: watches
 description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
 app: "./small-segments.app.ts"
-program-hash: "sha256:6abe1df6299e2e14"
+program-hash: "sha256:4c8ee410952b6a52"
 nodes: [etcd1, etcd2, etcd3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:

@@ -4,7 +4,7 @@ edition: 15
 violated: only-grows seen.revision
 description: etcd-17780-aimed
 app: "./etcd.app.ts"
-program-hash: "sha256:897f0418d2e90dd6"
+program-hash: "sha256:20246262bf6bde35"
 nodes: [etcd]
 clients: { names: [c1], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:

@@ -4,7 +4,7 @@ edition: 15
 violated: watches
 description: etcd-19179-aimed
 app: "./etcd.app.ts"
-program-hash: "sha256:0aa0533df126c6e8"
+program-hash: "sha256:12d30d8b3fe08bcf"
 nodes: [etcd]
 clients: { names: [c1], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:

@@ -4,7 +4,7 @@ edition: 15
 violated: starts
 description: A store on goleveldb opens again after a power cut
 app: "./store.app.ts"
-program-hash: "sha256:323fa268b4210cbb"
+program-hash: "sha256:ac35148c1040106e"
 nodes: [store]
 clients: { names: [c1, c2, c3], target: any, try: 2s, timeout: 2s, retry: false }
 workload:

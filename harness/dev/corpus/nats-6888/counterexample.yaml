@@ -1,10 +1,10 @@
-# liveness is violated: c1 (asking: append 170000001), c2 (asking: append 170000002), c3 (asking: append 170000003) were not answered within 1m after everything had healed at 46.83s, except with errors; the last error was: error 0 of nats1: nats: no response from stream
+# liveness is violated: c1 (asking: append 146000001), c2 (asking: append 146000002), c3 (asking: append 146000003) were not answered within 1m after everything had healed at 46.83s, except with errors; the last error was: error 0 of nats1: nats: no response from stream
 format: 12
 edition: 15
 violated: liveness
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:4386105a70e46175"
+program-hash: "sha256:e723adaeada82c31"
 env: { SYNC_INTERVAL: always }
 nodes: [nats1, nats2, nats3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }

@@ -1,10 +1,10 @@
-# liveness is violated: c1 (asking: append 79000001), c2 (asking: append 79000002), c3 (asking: append 79000003) were not answered within 1m after everything had healed at 47.909s, except with errors; the last error was: error 0 of nats1: context deadline exceeded
+# liveness is violated: c3 (asking: append 79000003) was not answered within 1m after everything had healed at 45.39s, except with errors; the last error was: error 0 of nats3: context deadline exceeded
 format: 12
 edition: 15
 violated: liveness
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:75d4fd1fad57b7ee"
+program-hash: "sha256:150be820443c8257"
 env: { SYNC_INTERVAL: always }
 nodes: [nats1, nats2, nats3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }

@@ -1,10 +1,10 @@
-# records-kept is violated: lost: c2 added 10 and was acknowledged, but c2's "read -> [2,3,6,8,13,15,16,17,18,22,23,27,30,31]" lacks it.
+# records-kept is violated: lost: c2 added 10 and was acknowledged, but c1's "read -> [2,3,6,8,13,15,16,17,18,22,23,27,30,31,34,35,36,37]" lacks it.
 format: 12
 edition: 15
 violated: records-kept
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:75d4fd1fad57b7ee"
+program-hash: "sha256:150be820443c8257"
 supports: [damaged-files]
 env: { SYNC_INTERVAL: always }
 nodes: [nats1, nats2, nats3]

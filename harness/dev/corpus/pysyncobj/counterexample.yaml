@@ -1,4 +1,4 @@
-# records-kept is violated: lost: c1 added 24 and was acknowledged, but c2's "read -> [3,4,5,15,16,19,20,17,46,48]" lacks it.
+# records-kept is violated: lost: c1 added 24 and was acknowledged, but c2's "read -> [4,3,5,17,15,18,16,46,48]" lacks it.
 format: 12
 edition: 15
 violated: records-kept
