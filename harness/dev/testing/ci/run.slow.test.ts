@@ -2,7 +2,7 @@
 // @module-tag gate
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -154,6 +154,16 @@ describe("the cases", () => {
     const { result, log } = run(["--full", "cases/a"]);
     expect(result).toBe("1: 1 passed, 1 failed");
     expect(log).toMatch(/^run.sh bad $/m);
+  });
+
+  it.runIf(existsSync("/etc/debian_version"))("find the libraries for their images in the standard folders", () => {
+    const libc = execFileSync("ldd", ["/bin/sh"], { encoding: "utf8" }).match(/\/\S+\/libc\.so\.6/)![0];
+    const toolchain = join(checkout, "../toolchain");
+    cpSync(libc, join(toolchain, "libc.so.6"), { dereference: true });
+    write("../shared/cases/a/image/check.sh", `LD_LIBRARY_PATH=${toolchain} ldd /bin/sh >> ../log; echo "right image"`);
+    const { result, log } = run(["--full", "cases/a/image"]);
+    expect(result).toBe("0: 1 passed, 0 failed");
+    expect(log).toContain("libc.so.6 => /lib/");
   });
 
   it("fail if a name is unknown", () => {
