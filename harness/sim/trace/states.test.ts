@@ -84,7 +84,7 @@ describe("the states in a trace", () => {
     ]);
   });
 
-  it("share what a handler has left unchanged, also if inspect() builds it anew", () => {
+  it("share what a handler has left unchanged, also if inspect() builds it again", () => {
     const rows = (ticks: number) => Array.from({ length: 100 }, (_, id) => ({ id, copy: { version: id === 50 ? ticks : 0 } }));
     const cluster = counting(({ ticks }) => ({ rows: rows(ticks) }));
     cluster.runUntil(50_000);
