@@ -1,5 +1,6 @@
 /** The guards: where no node takes the call, as around hosted programs, global randomness and time throw an error; outside, they behave exactly as before. */
 
+import fs from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
 import { boot, build, buildWith, type Handlers, listener, ms } from "../testing/world.ts";
 import { enterHandler, leaveHandler, setGuards } from "./guards.ts";
@@ -172,6 +173,28 @@ describe("when the guards are taken away", () => {
     leaveHandler();
     again();
     expect(look()).toEqual(pristine);
+  });
+
+  it("a library's wrapper of a file function may read the clock while a host reads a file", () => {
+    const ofWorker = setGuards();
+    const { closeSync } = fs;
+    const closedAt: number[] = [];
+    fs.closeSync = (fd) => {
+      closeSync(fd);
+      closedAt.push(Date.now());
+    };
+    const ofRun = setGuards();
+    try {
+      enterHandler();
+      fs.closeSync(fs.openSync(import.meta.filename, "r"));
+      expect(closedAt).toHaveLength(1);
+      expect(() => fs.closeSync(-1)).toThrow(RangeError);
+      expect(() => Date.now()).toThrow("Date was used inside a handler");
+    } finally {
+      ofRun();
+      ofWorker();
+      fs.closeSync = closeSync;
+    }
   });
 
   it("a global that was replaced between two runs stays replaced", () => {

@@ -13,6 +13,7 @@ import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
 import threads from "node:worker_threads";
 import { engineTraps } from "./engine-jobs.ts";
+import { wrapFileFunctions } from "./file-functions.ts";
 import { createReplacements, type GlobalReplacements } from "./importing.ts";
 import { fixLocale } from "./locale.ts";
 import { temporal, temporalNow } from "./temporal.ts";
@@ -271,9 +272,21 @@ export function findRunningWith(find: typeof findRunning): void {
   findRunning = find;
 }
 
+function applyOutsideHandler(real: RealCall, self: unknown, args: unknown[]): unknown {
+  const [context, find] = [running, findRunning];
+  running = findRunning = undefined;
+  try {
+    return Reflect.apply(real, self, args);
+  } finally {
+    running = context;
+    findRunning = find;
+  }
+}
+
 /** Sets the guards for one run, and returns a function that removes them. Outside of handlers the guarded functions work as usual. */
 export function setGuards(): () => void {
   const releaseLocale = fixLocale();
+  wrapFileFunctions(applyOutsideHandler);
   if (depth++ === 0) {
     set = traps();
     for (const { holder, key, trap, before } of set)
