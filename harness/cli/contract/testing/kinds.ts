@@ -198,7 +198,7 @@ export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
     shardedRuns: 2,
     needsImage: true,
     files: { "deploy/settings.yaml": configMap("settings") },
-    added: { "deploy/more.yaml": configMap("more"), "image/Dockerfile": "FROM scratch\n" },
+    added: { "deploy/more.yaml": configMap("more") },
     deleted: ["deploy/settings.yaml"],
     edited: ["deploy/store.yaml", statefulSet],
   },
