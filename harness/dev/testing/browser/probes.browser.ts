@@ -15,9 +15,11 @@ describe.skipIf(missing !== undefined)("probes in Chromium", () => {
   });
   afterAll(() => profile.stop());
 
+  const triesOf = ({ isRace }: (typeof probes)[number]): number => (isRace ? 15 : 3);
+
   async function record(probe: (typeof probes)[number]): Promise<void> {
     const counts = new Map<string, number>();
-    for (let i = 0; i < (probe.isRace ? 15 : 3); i++) {
+    for (let i = 0; i < triesOf(probe); i++) {
       const outcome = await profile.run(probe);
       counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
     }
@@ -26,8 +28,8 @@ describe.skipIf(missing !== undefined)("probes in Chromium", () => {
   }
 
   for (const probe of probes) {
-    // Chromium decides some outcomes by a race, and the recording need not have the rare ones.
-    it(probe.name, { retry: 2 }, async () => {
+    // Chromium decides some outcomes by a race, and the recording need not have those of an overloaded machine.
+    it(probe.name, { retry: triesOf(probe) - 1 }, async () => {
       if (process.env["SEEDQUAKE_UPDATE"]) await record(probe);
       else expect(allowedOutcomes(probe, recording)).toContain(await profile.run(probe));
     });

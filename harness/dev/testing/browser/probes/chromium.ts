@@ -155,8 +155,12 @@ export class ChromiumProfile {
       root.send("Target.createTarget", { url: "about:blank", newWindow: true, width: 500, height: 300 }),
     ]);
     await root.detach();
-    await page.goto(this.origin);
     const tab = { page, session: await this.context.newCDPSession(page) };
+    // `page.goto` counts as a typed address. After a few of those, Chromium takes the site for a favourite and persists its storage.
+    await Promise.all([
+      page.waitForURL(this.origin),
+      tab.session.send("Page.navigate", { url: this.origin, transitionType: "link" }),
+    ]);
     this.tabs.set(name, tab);
     return tab;
   }

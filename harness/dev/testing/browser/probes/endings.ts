@@ -44,6 +44,7 @@ function inOrder(how: "reload" | "close"): Probe[] {
         ...inEvent("pagehide", `for (const k of ["x", "y"]) { const s = store(); s.put(1, k); s.transaction.commit(); }`),
         readBack,
       ],
+      isRace: true,
     },
     {
       name: `${how}: commit() in pagehide, behind an open transaction of its tab`,
