@@ -15,6 +15,11 @@ export function isBesideModule(version: Code, pathname: string): boolean {
   return pathOfUrl(pathname) !== undefined && !pathsInSite(version.packed, pathname).some(isOfSite);
 }
 
+export interface Served<Found> {
+  readonly version: Code;
+  readonly found: Found;
+}
+
 export class Deployment {
   private readonly roles = new Map<Code, string>();
   /** By role. */
@@ -26,10 +31,22 @@ export class Deployment {
     this.current.set(role, version);
   }
 
-  /** The versions in which to look for the path of a URL, in order. `own`: the version of the page or the worker that requests it. */
-  versionsFor(own: Code, pathname: string): readonly Code[] {
-    const current = this.current.get(this.roles.get(own)!)!;
-    if (current === own) return [own];
-    return isBesideModule(current, pathname) ? [own, current] : [current, own];
+  /** The version that has replaced `own`, or else `own`. */
+  currentFor(own: Code): Code {
+    return this.current.get(this.roles.get(own)!)!;
+  }
+
+  /** Finds what the site serves at the path of a URL. `own`: the version of the page or the worker that requests it. */
+  find<Found>(
+    own: Code,
+    pathname: string,
+    lookUp: (version: Code, pathname: string) => Found | undefined,
+  ): Served<Found> | undefined {
+    const current = this.currentFor(own);
+    for (const version of new Set(current !== own && isBesideModule(current, pathname) ? [own, current] : [current, own])) {
+      const found = lookUp(version, pathname);
+      if (found !== undefined) return { version, found };
+    }
+    return undefined;
   }
 }

@@ -82,11 +82,7 @@ export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
   const site = sites.get(scope.app);
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
   const { pathname } = url;
-  for (const version of site.deployment.versionsFor(site.requesters.get(pathname) ?? site.code, pathname)) {
-    const found = findFile(version, pathname);
-    if (found !== undefined) return found.bytes;
-  }
-  return undefined;
+  return site.deployment.find(site.requesters.get(pathname) ?? site.code, pathname, findFile)?.found.bytes;
 }
 
 const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();

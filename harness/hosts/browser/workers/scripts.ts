@@ -44,26 +44,20 @@ function textOfData({ href }: URL): string {
   return href.slice(0, comma).endsWith(";base64") ? Buffer.from(body, "base64").toString() : body;
 }
 
-/** The version of the site from which a page or a worker gets a script now. */
-function servingVersion(load: PageLoad, url: URL, find: typeof siteScriptAt): Code {
-  const versions = load.run.deployment.versionsFor(load.site!, url.pathname);
-  return versions.find((version) => find(version, url.pathname) !== undefined) ?? load.site!;
-}
-
-function lookUp(load: PageLoad, site: Code, url: URL, find: typeof siteScriptAt): PackedWorker {
+/** `served`: what the site has at the path of the URL. */
+function required(load: PageLoad, url: URL, served: PackedWorker | undefined): PackedWorker {
   if (url.protocol === "data:") {
     const text = textOfData(url);
     return { text, file: "data-url.js", hash: createHash("sha256").update(text).digest("hex") };
   }
-  const packed = url.origin === load.url.origin ? find(site, url.pathname) : undefined;
-  const advice = `write new URL("./worker.js", import.meta.url), or the whole path of a file in ${publicFolderOf(site.packed)}`;
+  if (served !== undefined && url.origin === load.url.origin) return served;
+  const advice = `write new URL("./worker.js", import.meta.url), or the whole path of a file in ${publicFolderOf(load.site!.packed)}`;
   const name = url.protocol === "blob:" ? "a blob" : url.href;
-  return packed ?? endRun(load.app, `a worker needs the script ${name}, which is not among the page's files; ${advice}`);
+  return endRun(load.app, `a worker needs the script ${name}, which is not among the page's files; ${advice}`);
 }
 
-/** Ends the run without a verdict if there is no such script, since a real server may have it. */
-export function findScript(from: PageLoad, url: URL): WorkerScript {
-  const site = servingVersion(from, url, siteScriptAt);
+/** Ends the run without a verdict if there is no such script, since a real server may have it. `own`: the version that asks. */
+export function findScript(from: PageLoad, url: URL, own = from.site!): WorkerScript {
   // The page may revoke the URL as soon as it has made the worker.
   const blob = blobAt(url);
   if (blob !== undefined) {
@@ -71,17 +65,21 @@ export function findScript(from: PageLoad, url: URL): WorkerScript {
       const text = await blob.text();
       return (scope, type) => runPlainScript(scope, text, "blob-url.js", type);
     };
-    return { hash: url.href, site, imported: new Set(), load };
+    return { hash: url.href, site: own, imported: new Set(), load };
   }
-  const packed = lookUp(from, site, url, siteScriptAt);
+  const served = from.run.deployment.find(own, url.pathname, siteScriptAt);
+  const packed = required(from, url, served?.found);
   const run = runnerOf(packed, from);
-  return { hash: packed.hash, site, imported: new Set(), load: () => run };
+  return { hash: packed.hash, site: served?.version ?? own, imported: new Set(), load: () => run };
 }
 
 /** One argument of `importScripts`. A service worker is installed together with the scripts that it imports. */
 export function importScript(scope: WorkerScope, { site, imported }: WorkerScript, url: URL): void {
   imported.add(url.href);
   const { load } = scope;
-  const version = load.worker!.kind === "service" ? site : servingVersion(load, url, importedScriptAt);
-  runnerOf(lookUp(load, version, url, importedScriptAt), load)(scope, "classic");
+  const served =
+    load.worker!.kind === "service"
+      ? importedScriptAt(site, url.pathname)
+      : load.run.deployment.find(load.site!, url.pathname, importedScriptAt)?.found;
+  runnerOf(required(load, url, served), load)(scope, "classic");
 }

@@ -57,9 +57,6 @@ export class Client {
   }
 }
 
-/** For each run, by origin: the page that has loaded last in any profile. It has the files that the site serves now. */
-const latestPages = new WeakMap<BrowserRun, Map<string, PageLoad>>();
-
 export class OriginWorkers {
   readonly run: BrowserRun;
   readonly profile: Profile;
@@ -180,7 +177,6 @@ export class OriginWorkers {
 
   private onPageLoad(load: PageLoad): void {
     this.lastPage = load;
-    latestPages.set(this.run, (latestPages.get(this.run) ?? new Map<string, PageLoad>()).set(load.url.origin, load));
     if (this.registrations.size === 0) return;
     for (const work of this.afterRestart.splice(0)) work();
     for (const registration of this.registrations.values()) registration.advance();
@@ -205,8 +201,9 @@ export class OriginWorkers {
 
   /** The script that the site has at this URL now, whatever the version of the page that asks. */
   private served(url: URL): WorkerScript | undefined {
-    const page = latestPages.get(this.run)?.get(url.origin);
-    return page?.site && siteScriptAt(page.site, url.pathname) && findScript(page, url);
+    const { lastPage } = this;
+    const current = lastPage.site && this.run.deployment.currentFor(lastPage.site);
+    return current && siteScriptAt(current, url.pathname) && findScript(lastPage, url, current);
   }
 
   /** The jobs of one scope run one after another. */
