@@ -79,7 +79,7 @@ function checkout(waitMs: number): string {
   const wait = `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${waitMs})`;
   const forget = 'if (request.op.f === "write" && ctx.random.real() < 0.002) return ctx.reply(request, null)';
   const response = 'response.statusCode = Number(process.env.STATUS); if (n > 1000) require(["./seldom", "cjs"].join("."))';
-  const app = appThat("app", response, "runs: 8");
+  const app = appThat("app", response, "runs: 8\nallow: [responses-not-checked]");
   const folder = projectOf({
     "package.json": "{}",
     "package-lock.json": "{}",

@@ -54,8 +54,8 @@ const endings: readonly (readonly [string, string, string, Partial<Record<Host, 
   ["segfault", "request", crash, { node: impossible, maelstrom: impossible, live: errorExit }],
   ["segfault", "request-after-restart", crash, { node: impossible, maelstrom: impossible }],
   ["abort", "request", crash, { live: errorExit }],
-  // These two hosts do not see whether a call has failed.
-  ["abort", "request-after-restart", crash, { node: passes, live: passes }],
+  // A live run does not see whether a call has failed.
+  ["abort", "request-after-restart", crash, { live: passes }],
   ["1", "request", errorExit, {}],
   // A Maelstrom node must keep reading its input.
   ["1", "request-after-restart", passes, { maelstrom: errorExit }],

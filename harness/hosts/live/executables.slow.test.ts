@@ -140,11 +140,13 @@ describe("an app of executables", () => {
     expect(status).toBe(3);
   });
 
-  it("lets the other scenarios of a folder pass, unless the skipped one is named", async () => {
+  it("lets the other scenarios of a folder pass with --no-fail-on-skip, unless the skipped one is named", async () => {
     write("mixed/a.yaml", "protocol: abd-register", "workload: { register: { operations: 5, within: 1s } }", "runs: 1");
     scenario("jars", { fields: 'executable: "sh", readable: ["jars"], install: "mvn package"' });
     write("mixed/b.yaml", "app: ../jars.app.ts", "workload: { counter: { operations: 5, within: 1s } }");
-    expect(await run("mixed")).toEqual({ status: 0, said: expect.stringMatching(/skipping mixed\/b.yaml: .* run: mvn package/) });
-    expect((await run("mixed/a.yaml", "mixed/b.yaml")).status).toBe(3);
+    const said = expect.stringMatching(/skipping mixed\/b.yaml: .* run: mvn package/);
+    expect(await run("mixed")).toEqual({ status: 3, said });
+    expect(await run("mixed", "--no-fail-on-skip")).toEqual({ status: 0, said });
+    expect((await run("mixed/a.yaml", "mixed/b.yaml", "--no-fail-on-skip")).status).toBe(3);
   });
 });
