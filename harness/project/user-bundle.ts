@@ -7,10 +7,10 @@ import type { BuildFailure, Metafile, Plugin } from "esbuild";
 import { CodedError } from "../codes.ts";
 import type { PreparedApp } from "../hosts/apps/prepare.ts";
 import { reportPaths } from "../hosts/common/inputs.ts";
+import { makeProcessFolder } from "../hosts/common/process-folders.ts";
 import { markOwnFolder } from "../hosts/common/real-files.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
 import { canonical } from "./places.ts";
-import { makeProcessFolder } from "./process-folders.ts";
 
 /** Something about the user's own code; the message is a whole sentence that begins with the file. */
 export class UserModuleError extends CodedError {}

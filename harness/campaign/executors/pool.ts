@@ -2,6 +2,7 @@
 
 import { getHeapStatistics } from "node:v8";
 import type { TableProgress } from "../../check/servers/disruptions.ts";
+import { cleanUpAtExit } from "../../hosts/common/process-folders.ts";
 import { threadData } from "../../hosts/common/thread-data.ts";
 import { describeForeignError } from "../../project/foreign-code.ts";
 import type { SearchFigures } from "../../run/servers/metrics/search.ts";
@@ -294,6 +295,7 @@ export class Pool implements Executor {
   private startWorker(): WorkerSlot {
     const idle = this.idleWorker();
     if (idle !== undefined) return idle;
+    cleanUpAtExit();
     const thread = takeThread();
     const { worker } = thread;
     const { registry, own } = this.options;

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readlinkSync, realpathSync, rmSync, writeFileS
 import { homedir, hostname, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { ancestorsOf, isWithin, realPathOf } from "../../common/paths.ts";
+import { makeScratchFolder } from "../../common/process-folders.ts";
 import { namespaceOptions, sandboxMarker } from "./availability.ts";
 import { copyOf, type Mount, overlayOf, readOnly, writable } from "./project-mounts.ts";
 import { repositoryOf, socketsIn, systemFolders, toolchainsOf } from "./visible.ts";
@@ -159,7 +160,7 @@ export function sandboxCommand(
   env: NodeJS.ProcessEnv,
 ): string[] {
   const project = realpathSync(sandbox.project);
-  const scratch = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-sandbox-")));
+  const scratch = realpathSync(makeScratchFolder());
   try {
     const options = [
       ...namespaceOptions(),

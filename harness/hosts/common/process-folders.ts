@@ -1,11 +1,17 @@
-/** Temporary folders that last as long as their process. A process that is killed cannot remove its own, so the next one does. */
+/**
+ * Temporary folders that last at most as long as their process. A worker thread that is terminated cannot remove its folders, so the main
+ * thread does at its exit. A process that is killed cannot remove them either, so the next process does.
+ */
 
 import { createHash } from "node:crypto";
 import { lstatSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
+import { isMainThread } from "node:worker_threads";
 
+/** The results of `makeProcessFolder` in this thread. */
 const own: string[] = [];
+let cleansUp = false;
 
 function pidNamespace(): string {
   try {
@@ -28,13 +34,13 @@ function hasEnded(pid: number): boolean {
   }
 }
 
-/** Removes this user's folders in `parent` whose process has ended. */
-export function removeAbandonedFolders(parent: string): void {
+/** Removes this user's folders in `parent` whose process has ended, or is ending. */
+export function removeAbandonedFolders(parent: string, isAbandoned = hasEnded): void {
   const prefix = processFolderPrefix();
   try {
     for (const name of readdirSync(parent)) {
       const pid = name.startsWith(prefix) ? /^(\d+)-\w{6}$/.exec(name.slice(prefix.length))?.[1] : undefined;
-      if (pid === undefined || !hasEnded(Number(pid))) continue;
+      if (pid === undefined || !isAbandoned(Number(pid))) continue;
       const status = lstatSync(join(parent, name), { throwIfNoEntry: false });
       if (status?.isDirectory() === true && status.uid === (process.getuid?.() ?? status.uid))
         rmSync(join(parent, name), { recursive: true, force: true });
@@ -44,13 +50,25 @@ export function removeAbandonedFolders(parent: string): void {
   }
 }
 
-/** Makes a folder that is removed when this process ends, and returns its path. */
+/** The main thread must call this before it starts a worker that may make folders. */
+export function cleanUpAtExit(): void {
+  if (cleansUp) return;
+  cleansUp = true;
+  const parent = tmpdir();
+  process.on("exit", () => {
+    for (const path of own) rmSync(path, { recursive: true, force: true });
+    removeAbandonedFolders(parent, (pid) => (isMainThread && pid === process.pid) || hasEnded(pid));
+  });
+}
+
+/** Makes a folder that its caller should remove, and returns its path. */
+export function makeScratchFolder(): string {
+  cleanUpAtExit();
+  return mkdtempSync(join(tmpdir(), `${processFolderPrefix()}${process.pid}-`));
+}
+
+/** Makes a folder that is removed when this thread ends, and returns its path. */
 export function makeProcessFolder(): string {
-  if (own.length === 0) {
-    removeAbandonedFolders(tmpdir());
-    process.on("exit", () => own.forEach((path) => void rmSync(path, { recursive: true, force: true })));
-  }
-  const folder = mkdtempSync(join(tmpdir(), `${processFolderPrefix()}${process.pid}-`));
-  own.push(folder);
-  return folder;
+  own.push(makeScratchFolder());
+  return own.at(-1)!;
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -27,4 +28,20 @@ it("removes the folders of processes that have ended, and nothing else", () => {
   removeAbandonedFolders(parent);
   expect(readdirSync(parent).sort()).toEqual([...kept, link].sort());
   expect(existsSync(join(parent, "data/own.mjs"))).toBe(true);
+});
+
+it("removes the folder of a terminated worker when its process exits", () => {
+  const temporary = mkdtempSync(join(parent, "temporary-"));
+  const folders = JSON.stringify(new URL("./process-folders.ts", import.meta.url));
+  const inWorker = `import { parentPort } from "node:worker_threads";
+    parentPort.postMessage((await import(${folders})).makeScratchFolder());
+    setInterval(() => {}, 1000);`;
+  const program = `import { existsSync } from "node:fs";
+    import { Worker } from "node:worker_threads";
+    (await import(${folders})).cleanUpAtExit();
+    const worker = new Worker(${JSON.stringify(inWorker)}, { eval: true });
+    worker.on("message", (folder) => worker.terminate().then(() => process.stdout.write(String(existsSync(folder)))));`;
+  const env = { ...process.env, TMPDIR: temporary, TEMP: temporary };
+  expect(execFileSync(process.execPath, ["--input-type=module", "-e", program], { env, encoding: "utf8" })).toBe("true");
+  expect(readdirSync(temporary)).toEqual([]);
 });
