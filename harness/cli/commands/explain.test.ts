@@ -64,10 +64,16 @@ describe("seedquake explain", () => {
     expect(out).toMatch(/^disk: a key of faults\.crash.*\n {2}keep \(default\)/m);
   });
 
+  it("explains a key of a suite and a rule of baselines", async () => {
+    expect((await seedquake("explain", "was")).out).toMatch(/^was: a key of suite\.regressions\n {2}A note/);
+    expect((await seedquake("explain", "earlier-version")).out).toMatch(/^earlier-version: .* inconclusive\n {2}\S/m);
+  });
+
   it("knows every key and every check that the reference shows", async () => {
     const meanings = meaningsByName(await catalogueFrom(registry));
-    const reference = readPage("docs/reference/scenarios.md").split("## Protocols")[0];
-    const named = reference.match(/^\| key \|.*\n(?:\|.*\n)+|^### .*\n/gm).join("");
+    const page = readPage("docs/reference/scenarios.md");
+    const reference = page.split("## Protocols")[0];
+    const named = [...page.match(/^\| key \|.*\n(?:\|.*\n)+/gm), ...reference.match(/^### .*\n/gm)].join("");
     const keys = [...named.matchAll(/^(?:\| |### )`([a-z-]+)`/gm)].map(([, key]) => key);
     const checks = [
       ...reference.matchAll(/[Jj]udged by `([a-z-]+)`/g),

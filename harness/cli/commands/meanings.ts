@@ -1,8 +1,11 @@
-/** The meanings of a name that is a check, or a key anywhere in a scenario, for `explain`. */
+/** The meanings of a name that is a check, a key anywhere in a scenario or a suite, or a rule of a baseline, for `explain`. */
 
+import { z } from "zod";
+import { baselineRules } from "../../campaign/baseline/rules.ts";
 import { starts } from "../../hosts/machine/restart-invariant.ts";
 import { limits } from "../../run/metrics/figures.ts";
 import { type Catalogue, jsonSchema } from "../../scenario/index.ts";
+import { suiteSchema } from "../../scenario/suite.ts";
 import { checksOfWorkload, generalChecks } from "../check-demands.ts";
 
 /** One meaning of a name. */
@@ -31,7 +34,16 @@ interface Schema {
 
 /** The meanings of every name. Places in which a name means the same are merged. */
 export function meaningsByName(catalogue: Catalogue): ReadonlyMap<string, readonly Meaning[]> {
-  const entries = [...checksOf(catalogue), ...keysOf(jsonSchema(catalogue), [])];
+  const entries: Entry[] = [
+    ...checksOf(catalogue),
+    ...keysOf(jsonSchema(catalogue), []),
+    ...keysOf(z.toJSONSchema(suiteSchema, { io: "input" }) as Schema, []),
+    ...baselineRules.map(({ name, status, when }) => ({
+      name,
+      kind: `a rule of baselines, with the result ${status}`,
+      text: when,
+    })),
+  ];
   return new Map([...Map.groupBy(entries, ({ name }) => name)].map(([name, ofName]) => [name, merge(ofName)]));
 }
 
