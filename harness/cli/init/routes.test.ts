@@ -37,6 +37,10 @@ it("recommends the guide to web apps for a Vite app whose server gets the draft"
   expect(adviceFor(manifest, { "index.html": "" })).toBe("");
 });
 
+it("leaves a Vite app with a sync client to the draft of its page", () => {
+  expect(adviceFor({ devDependencies: { yjs: "13", vite: "8" } }, { "index.html": "" })).toBe("");
+});
+
 it("recommends nothing for other packages", () => {
   expect(adviceFor({ name: "bullmq", dependencies: { express: "5", "bullmq-like": "1" } })).toBe("");
 });

@@ -16,6 +16,8 @@ interface LibraryRoute {
   readonly guide: string;
   /** A dependency on one of these packages selects the route. It only chooses advice, and never affects a result. */
   readonly packages: readonly string[];
+  /** Set if a web app with the same package has a route of its own. */
+  readonly isWithoutDom?: true;
 }
 
 /** Each guide is a route in the first table of docs/README.md. */
@@ -23,6 +25,7 @@ export const libraryRoutes: readonly LibraryRoute[] = [
   {
     subject: "that devices agree and keep their edits",
     guide: "guides/sync-engines.md",
+    isWithoutDom: true,
     packages: [
       "@automerge/automerge-repo",
       "@automerge/react",
@@ -81,7 +84,8 @@ export const libraryRoutes: readonly LibraryRoute[] = [
 export function recommendRoutes(folder: string): string[] {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
   const base = readCodebase(folder);
-  const guides = libraryRoutes.flatMap((route) => recommendGuide(route, base));
+  const routes = libraryRoutes.filter(({ isWithoutDom }) => isWithoutDom !== true || !isViteApp(base));
+  const guides = routes.flatMap((route) => recommendGuide(route, base));
   return [...recommendRace(folder, base), ...guides, ...recommendPage(folder, base)];
 }
 
