@@ -6,7 +6,7 @@ import { type Allowance, allowLine } from "./allow.ts";
 import { type CountedObservation, foldObservations, type Observation, withExample } from "./observation.ts";
 import { type ObservationClass, preventsPass, results } from "./results.ts";
 
-/** An observation with the row of the table that applies to it. Only that of a campaign has `runs` and `seed`. */
+/** An observation with the row of the table that applies to it. Only a campaign's observation has `runs` and `seed`. */
 export interface Classified extends Observation, Partial<Pick<CountedObservation, "runs" | "seed">> {
   readonly class: ObservationClass;
   /** Set if a rule of the campaign words it, so that it needs no note. */

@@ -9,7 +9,7 @@ export interface ObservedDetails {
   readonly place?: string;
   /** How often it occurred. Default: 1. It is 0 for an observation of the set-up, a dry run or a search, which a campaign does not count. */
   readonly times?: number;
-  /** What differs between the occurrences, such as the nodes. A run keeps the first, and a campaign that of its lowest seed. */
+  /** What differs between the occurrences, such as the nodes. A run keeps the first value, and a campaign the value of its lowest seed. */
   readonly example?: string;
   /** A part of `text`. Reports have one line for all observations that differ only in their items. */
   readonly item?: string;

@@ -31,7 +31,7 @@ export interface OwnFiles {
 export interface UsedImage {
   /** As the app names it, without secrets. */
   readonly name: string;
-  /** That of its configuration, which `docker images` shows as its id. */
+  /** The digest of the image's configuration, which `docker images` shows as its id. */
   readonly digest: string;
   /** The app's `images`, from the working directory. Empty if Docker or Podman has it. */
   readonly archives: readonly string[];

@@ -30,7 +30,7 @@ export interface VersionContext {
 export type { ContainerTraits };
 
 export interface World extends ServerWorld {
-  /** For a world of real processes: why those of this scenario cannot start here. It starts none of the user's. */
+  /** For a world of real processes: why this scenario's processes cannot start here. It starts none of the user's programs. */
   findStartProblem?(start: Pick<Setup, "scenario" | "old" | "consent">): StartProblem | undefined;
   /** The key by which scenarios name its systems. */
   readonly runs: WorldKind;

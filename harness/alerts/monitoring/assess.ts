@@ -26,7 +26,7 @@ export interface AssessedAlert extends AlertTimeline {
   readonly rules: readonly Rule[];
   /** Undefined if it is only scored, or must stay silent. */
   readonly demand: Demand | undefined;
-  /** Only those that violate the scenario. */
+  /** Only the breaches that violate the scenario. */
   readonly breaches: readonly AlertViolation[];
   readonly score: AlertScore;
 }

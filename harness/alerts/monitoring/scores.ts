@@ -39,7 +39,7 @@ export interface Scores {
   /** By the name of the alert, in the order of the files. */
   readonly alerts: readonly (readonly [string, AlertScore])[];
   readonly blindSpots: number;
-  /** Those of the lowest seeds. */
+  /** The blind spots of the lowest seeds. */
   readonly firstBlindSpots: readonly BlindSpot[];
   /** Sentences about targets that never responded and rules that failed. */
   readonly notes: readonly string[];

@@ -12,7 +12,7 @@ export interface Rule {
   readonly expr: string;
   readonly forMs: number;
   readonly keepFiringForMs: number;
-  /** With those of its group. */
+  /** The rule's labels, including the labels of its group. */
   readonly labels: Labels;
   readonly annotations: Labels;
   readonly file: string;

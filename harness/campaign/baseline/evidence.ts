@@ -51,7 +51,7 @@ export interface SampledFinding {
   readonly id: FindingId;
   /** See `qualifiedCheck`. */
   readonly kind: string;
-  /** That of its lowest seed. */
+  /** The violation of its lowest seed. */
   readonly violation: Violation;
   /** In ascending order. */
   readonly seeds: ReadonlyMap<number, Occurrence>;

@@ -93,7 +93,7 @@ export interface Table {
   readonly rows: readonly string[];
   /** The column of the primary key, if it has only one. */
   readonly key?: string | undefined;
-  /** For outgoing calls: the idempotency keys of those that have one in a header. */
+  /** For outgoing calls: the idempotency keys of the calls that have a key in a header. */
   readonly idempotencyKeys?: readonly string[];
 }
 
@@ -108,7 +108,7 @@ export interface Snapshot {
   readonly isPartial?: true;
   /** Whether the system has a database. */
   readonly hasDatabase: boolean;
-  /** Those of the instruments that took it. */
+  /** The capabilities of the instruments that took it. */
   readonly can: Capabilities;
   readonly background?: BackgroundJobs;
   /** The tables that background work updates and requests only append to, as with an outbox. */
@@ -122,7 +122,7 @@ export interface BackgroundJobs {
   readonly statements: readonly string[];
   /** The tables that they have changed. */
   readonly writes: readonly string[];
-  /** The tables of those that run on the connections of requests, where the same statement of a request would be taken for the job's. */
+  /** The tables of the statements that run on the connections of requests, where the same statement of a request would be taken for the job's. */
   readonly ambiguous: readonly string[];
 }
 
@@ -162,7 +162,7 @@ export interface Readings {
   readonly snapshots: readonly Snapshot[];
   /** By the id of the operation in the history. */
   readonly activities: ReadonlyMap<string, Activity>;
-  /** Where background work is tested. `names`: those of the jobs that have run. */
+  /** Where background work is tested. `names`: the names of the jobs that have run. */
   readonly jobs?: { readonly names: readonly string[] } & Pick<BackgroundControl, "hasEscaped" | "advancedMs">;
   /** When a fault at a step first happened. */
   readonly firstInterruptionUs?: number | undefined;

@@ -38,7 +38,7 @@ export interface ScriptedRun {
   readonly clients: readonly NodeId[];
   /** Waits until one or all of the servers that clients ask take requests, for 30 s at most. Returns those that do. */
   awaitServers(which: "one" | "all"): readonly NodeId[];
-  /** Has clients perform these operations, and returns them when all have ended. One that never began is undefined. */
+  /** Has clients perform these operations, and returns them when all have ended. An operation that never began is undefined. */
   perform(operations: readonly PlannedOperation[]): readonly (RecordedOperation | undefined)[];
   /** Like `perform`, but only one operation runs at a time: the first that is not blocked, until it ends or reaches its next preemption. */
   interleave(
@@ -64,7 +64,7 @@ export interface ScriptedRun {
   jumpClocks(byUs: number): void;
 }
 
-/** Directs the clients of a run, where an operation depends on earlier responses. Returns those that got no response after the heal. */
+/** Directs the clients of a run, where an operation depends on earlier responses. Returns the clients that got no response after the heal. */
 export type Script = (run: ScriptedRun) => Settled["waitingClients"];
 
 /** What a scenario with `old` adds to its reruns. */

@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 
-/** One fact of those that the workload lists under `effects`. */
+/** One of the facts that the workload lists under `effects`. */
 export interface JobEffect {
   readonly name: string;
   /** The value of the field that names its job. Undefined if the fact lacks that field. */

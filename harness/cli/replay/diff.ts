@@ -118,7 +118,7 @@ function chooseSides(
     ];
   }
   const scenario = first === undefined ? defaultCase(file, catalogue, flags.mutant) : readScenario(file, catalogue, first);
-  const { mutant: own, ...right } = scenario;
+  const { mutant: own, ...correct } = scenario;
   const wrong = flags.mutant === undefined ? own : mutantOf(scenario, flags.mutant, catalogue);
   if (wrong === undefined) {
     throw new UsageError(
@@ -127,8 +127,8 @@ function chooseSides(
     );
   }
   return [
-    { name: "right", scenario: right },
-    { name: wrong, scenario: { ...right, mutant: wrong } },
+    { name: "correct", scenario: correct },
+    { name: wrong, scenario: { ...correct, mutant: wrong } },
   ];
 }
 

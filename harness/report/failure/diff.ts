@@ -10,7 +10,7 @@ import { type OperationWords, operationWords } from "../words/operations.ts";
 import { count, cut, formatData, ms, visible } from "../words/text.ts";
 
 export interface Side {
-  /** "right", a mutant's name, or a scenario's. */
+  /** "correct", a mutant's name, or a scenario's. */
   readonly name: string;
   readonly run: TracedRun;
 }

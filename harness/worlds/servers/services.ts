@@ -19,7 +19,7 @@ export interface Link {
 export interface RegularLink extends Link {
   /** This is its longest time without data in the dry run, in µs. */
   readonly gapUs: number;
-  /** It is set if requests cause traffic on the link too. `gapUs` is then that of the time without requests. */
+  /** It is set if requests cause traffic on the link too. `gapUs` is then measured in the time without requests. */
   readonly isShared?: true;
 }
 

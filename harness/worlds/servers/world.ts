@@ -50,7 +50,7 @@ export interface ServerWorld {
   readonly stubs?: Readonly<Record<string, EffectRoutes>>;
   /** The roles whose servers seedquake provides, such as databases. */
   readonly serviceRoles?: readonly string[];
-  /** Those of them that are simulated databases. */
+  /** The service roles that are simulated databases. */
   readonly databases?: readonly SimulatedDatabase[];
   /** Its nodes are Linux servers, such as etcd. This decides which faults and checks a scenario may name. */
   readonly hasCompleteServers?: true;
@@ -83,7 +83,7 @@ export interface ServerWorld {
 export interface ServerSystem {
   /** The names of the maintenance operations that its clients can perform. */
   readonly maintenance?: readonly string[];
-  /** Those that its built-in client offers. In a prepared run: those that the scenario asks for. */
+  /** The maintenance operations of the built-in client. A prepared run has only the operations that the scenario asks for. */
   readonly builtInMaintenance?: Readonly<Record<string, MaintenanceKind>> | undefined;
   /** The built-in client that performs its operations. `defaults`: the keys of a scenario that has no workload. */
   readonly builtInClient?: {

@@ -1,4 +1,4 @@
-description: Redis with Sentinel counts right without faults, and loses acknowledged writes in a fail-over
+description: Redis with Sentinel counts correctly without faults, and loses acknowledged writes in a fail-over
 app: ./sentinel.app.ts
 workload: { counter: { operations: 60, within: 6s } }
 settle: 20s

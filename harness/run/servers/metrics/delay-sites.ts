@@ -8,7 +8,7 @@ import type { Scenario } from "../../../worlds/scenario.ts";
 export interface DelaySitesData {
   readonly ran: string;
   readonly delayed: string;
-  /** Those of `listedLines` at which a goroutine was delayed. */
+  /** The entries of `listedLines` at which a goroutine was delayed. */
   readonly listed?: readonly string[];
 }
 

@@ -7,7 +7,7 @@ import { type DelaySiteCounts, type DelaySitesData, DelaySiteTotals } from "./de
 import { addSearches, type SearchFigures } from "./search.ts";
 import { addStepFaults, type StepRow } from "./step-faults.ts";
 
-/** The counts are those of `ServerActivity`. Linux servers always have `facts`, and no other system has. */
+/** `ServerActivity` describes the counts. Only Linux servers have `facts`, and they always do. */
 export interface ServerMetrics extends Partial<ServerCounts> {
   /** For Go programs and executables: how many delay points ran, and at how many something was delayed. */
   readonly delaySites?: DelaySiteCounts;
