@@ -1,11 +1,12 @@
 /**
  * Decides which version of a site serves a file during an upgrade.
  *
- * A web server has one version, which here is that of the page that has loaded last. So an old tab or an old service worker gets the new
+ * A web server has one version, which here is the version of the page of its origin that has loaded last. So an old tab or an old service worker gets the new
  * /config.json. A bundler puts a hash into the URL of a file beside a module, and the simulation does not, so a page gets such a file from its
  * own version. Many deployments keep their earlier files, so a file that only one version has is served too.
  */
 
+import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
 import { pathOfUrl, pathsInSite } from "./bundle/urls.ts";
 
@@ -20,33 +21,46 @@ export interface Served<Found> {
   readonly found: Found;
 }
 
+/** Looks for the path of a URL in one version. */
+type LookUp<Found> = (version: Code, pathname: string) => Found | undefined;
+
+/** Each role has its own `Code`, so a site with several roles has several in each version. */
+interface Site {
+  readonly version: Version;
+  readonly current: Set<Code>;
+  readonly earlier: readonly Code[];
+}
+
+function firstIn<Found>(versions: Iterable<Code>, { pathname }: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
+  for (const version of versions) {
+    const found = lookUp(version, pathname);
+    if (found !== undefined) return { version, found };
+  }
+  return undefined;
+}
+
 export class Deployment {
-  private readonly roles = new Map<Code, string>();
-  /** By role. */
-  private readonly current = new Map<string, Code>();
+  /** By origin. */
+  private readonly sites = new Map<string, Site>();
 
-  /** A page of this role has begun to load. */
-  noteLoad(role: string, version: Code): void {
-    this.roles.set(version, role);
-    this.current.set(role, version);
+  /** A page at this URL has begun to load. */
+  noteLoad({ origin }: URL, version: Version, code: Code): void {
+    const site = this.sites.get(origin);
+    if (site?.version === version) site.current.add(code);
+    else this.sites.set(origin, { version, current: new Set([code]), earlier: [...(site?.current ?? [])] });
   }
 
-  /** The version that has replaced `own`, or else `own`. */
-  currentFor(own: Code): Code {
-    return this.current.get(this.roles.get(own)!)!;
+  /** Finds what the site serves at a URL. `own`: the version of the page or the worker that requests it. */
+  find<Found>(own: Code, url: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
+    const current = [...(this.sites.get(url.origin)?.current ?? [])];
+    if (current.includes(own)) return firstIn([own], url, lookUp);
+    const isHashed = current.some((version) => isBesideModule(version, url.pathname));
+    return firstIn(isHashed ? [own, ...current] : [...current, own], url, lookUp);
   }
 
-  /** Finds what the site serves at the path of a URL. `own`: the version of the page or the worker that requests it. */
-  find<Found>(
-    own: Code,
-    pathname: string,
-    lookUp: (version: Code, pathname: string) => Found | undefined,
-  ): Served<Found> | undefined {
-    const current = this.currentFor(own);
-    for (const version of new Set(current !== own && isBesideModule(current, pathname) ? [own, current] : [current, own])) {
-      const found = lookUp(version, pathname);
-      if (found !== undefined) return { version, found };
-    }
-    return undefined;
+  /** Like `find`, for a request that the browser makes on behalf of no page. */
+  findLatest<Found>(url: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
+    const site = this.sites.get(url.origin);
+    return site && firstIn([...site.current, ...site.earlier], url, lookUp);
   }
 }

@@ -125,7 +125,7 @@ export class PageProcess extends NodeProcess {
     const { load } = this;
     const { slot } = load;
     load.site = program.code();
-    this.run.deployment.noteLoad(load.machine.ctx.role, load.site);
+    this.run.deployment.noteLoad(load.url, version, load.site);
     serveFilesOf(this.app, load.site, this.run.deployment);
     slot.load = load;
     load.profile.isDown = false;

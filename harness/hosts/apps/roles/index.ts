@@ -62,8 +62,10 @@ export class Roles implements Release {
     return new Map([...Object.entries(platform?.images ?? {}), ...ofRoles].map(([name, { digest }]) => [name, digest]));
   }
 
-  get pageRoles(): readonly string[] {
-    return this.app.hosted.roles.flatMap((role) => ("page" in role ? role.name : []));
+  get pageOrigins(): ReadonlyMap<string, string> {
+    return new Map(
+      this.app.hosted.roles.flatMap((role) => ("page" in role ? [[role.name, new URL(role.page!.url).origin]] : [])),
+    );
   }
 
   /** Undefined without pages. */

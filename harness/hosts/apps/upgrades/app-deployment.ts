@@ -41,7 +41,7 @@ export class AppDeployment implements Deployment {
   private readonly first: Version;
   private readonly migrators = new Map<NodeId, Migrator>();
   private readonly setUp = new Set<NodeId>();
-  /** The version that the rollout had given each tab at its last load, and by role the version that a load gets. */
+  /** The version that the rollout had given each tab at its last load, and by origin the version that a load gets. */
   private readonly tabVersions = new Map<NodeId, Version>();
   private readonly servedVersions = new Map<string, Version>();
   private readonly lockWaits = new LockWaits();
@@ -119,13 +119,14 @@ export class AppDeployment implements Deployment {
     );
   }
 
-  /** A page is served, and not installed. So once the rollout has changed one tab, every load of its role gets that version. */
+  /** A page is served, and not installed. So once the rollout has changed one tab, every load from its origin gets that version. */
   private versionAtStart({ id, role }: Context): Version {
     const own = this.cluster.versions!.of(id);
-    if (!this.releases.new.pageRoles.includes(role)) return own;
-    if (own !== (this.tabVersions.get(id) ?? this.first)) this.servedVersions.set(role, own);
+    const origin = this.releases.new.pageOrigins.get(role);
+    if (origin === undefined) return own;
+    if (own !== (this.tabVersions.get(id) ?? this.first)) this.servedVersions.set(origin, own);
     this.tabVersions.set(id, own);
-    return this.servedVersions.get(role) ?? own;
+    return this.servedVersions.get(origin) ?? own;
   }
 
   private migratorOf(ctx: Context, database: NodeId): Migrator {

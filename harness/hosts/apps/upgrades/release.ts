@@ -47,7 +47,8 @@ export interface DatabaseRelease extends SchemaSource {
 export interface Release {
   /** The kind of each role that is a service, such as "postgres". */
   readonly services: Readonly<Record<string, string>>;
-  readonly pageRoles: readonly string[];
+  /** The origin of each role that is a page. */
+  readonly pageOrigins: ReadonlyMap<string, string>;
   /** The digest of each image, by its role or service. */
   readonly images: ReadonlyMap<string, string>;
   readonly platform?: Platform | undefined;
@@ -87,7 +88,7 @@ export function compareReleases(system: System, current: Release, context: Versi
   const changed = system.roles.find(({ name }) => old.services[name] !== current.services[name]);
   if (changed !== undefined)
     return `the role ${changed.name} is another kind of server in the old version; give the new one another name`;
-  const isPageIn = (release: Release, role: string): boolean => release.pageRoles.includes(role);
+  const isPageIn = (release: Release, role: string): boolean => release.pageOrigins.has(role);
   const moved = system.roles.find(({ name }) => isPageIn(old, name) !== isPageIn(current, name));
   if (moved !== undefined) return `the role ${moved.name} is a page in only one of the two versions; give it \`page\` in both`;
   const comparison = comparisonOf(Object.keys(current.services), pendingMigrations(old, current));

@@ -81,8 +81,7 @@ function findFile(code: Code, pathname: string): { readonly path: string; readon
 export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
   const site = sites.get(scope.app);
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
-  const { pathname } = url;
-  return site.deployment.find(site.requesters.get(pathname) ?? site.code, pathname, findFile)?.found.bytes;
+  return site.deployment.find(site.requesters.get(url.pathname) ?? site.code, url, findFile)?.found.bytes;
 }
 
 const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();

@@ -67,7 +67,7 @@ export function findScript(from: PageLoad, url: URL, own = from.site!): WorkerSc
     };
     return { hash: url.href, site: own, imported: new Set(), load };
   }
-  const served = from.run.deployment.find(own, url.pathname, siteScriptAt);
+  const served = from.run.deployment.find(own, url, siteScriptAt);
   const packed = required(from, url, served?.found);
   const run = runnerOf(packed, from);
   return { hash: packed.hash, site: served?.version ?? own, imported: new Set(), load: () => run };
@@ -80,6 +80,6 @@ export function importScript(scope: WorkerScope, { site, imported }: WorkerScrip
   const served =
     load.worker!.kind === "service"
       ? importedScriptAt(site, url.pathname)
-      : load.run.deployment.find(load.site!, url.pathname, importedScriptAt)?.found;
+      : load.run.deployment.find(load.site!, url, importedScriptAt)?.found;
   runnerOf(required(load, url, served), load)(scope, "classic");
 }

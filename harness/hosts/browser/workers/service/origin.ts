@@ -201,9 +201,8 @@ export class OriginWorkers {
 
   /** The script that the site has at this URL now, whatever the version of the page that asks. */
   private served(url: URL): WorkerScript | undefined {
-    const { lastPage } = this;
-    const current = lastPage.site && this.run.deployment.currentFor(lastPage.site);
-    return current && siteScriptAt(current, url.pathname) && findScript(lastPage, url, current);
+    const served = this.run.deployment.findLatest(url, siteScriptAt);
+    return served && findScript(this.lastPage, url, served.version);
   }
 
   /** The jobs of one scope run one after another. */

@@ -90,6 +90,42 @@ test("with skipWaiting, the new worker takes over", async () => {
   expect((await upgrade("skipWaiting()", [])).lines("tab2").join(" ")).toMatch(/^(old )+(new ?)+$/);
 });
 
+test("another role of the origin does not bring the old worker back", async () => {
+  const page = `${register} const registration = await container.ready;
+    setInterval(async () => { await registration.update(); console.log(await (await fetch("/version")).text()); }, 1000);`;
+  const workerOf = (version: string): string => `oninstall = () => skipWaiting(); onactivate = () => clients.claim();
+    onfetch = (event) => event.respondWith(new Response("${version}"));`;
+  const app = `import { defineApp } from "seedquake/app";
+    export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
+  const files = {
+    ...{ "test.app.js": app, "public/sw.js": workerOf("new") },
+    ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
+    "old/public/sw.js": workerOf("old"),
+  };
+  const faults = [
+    { upgrade: ["tab"], at: "2500ms" },
+    { close: "admin", at: "8s", for: "100ms" },
+  ];
+  const { lines } = await runPage({ page, files, faults, forMs: 14_000, scenario: { old: { app: "./old/test.app.js" } } });
+  for (const node of ["tab", "admin"]) expect(lines(node).join(" ")).toMatch(/^(old )+(new ?)+$/);
+});
+
+test("an update still finds a script that the new version lacks", async () => {
+  const page = `${register} const registration = await container.ready;
+    setInterval(() => registration.update().then(() => "found", String).then(console.log), 1000);`;
+  const app = `import { defineApp } from "seedquake/app";
+    export default defineApp({ roles: { tab: { page: "./page.js", tabs: 2 } }, operate: () => 0 });`;
+  const files = {
+    "old/package.json": '{ "type": "module" }',
+    "old/test.app.js": app,
+    "old/page.js": page,
+    "old/public/sw.js": "",
+  };
+  const [faults, scenario] = [[{ upgrade: ["tab1"], at: "1500ms" }], { old: { app: "./old/test.app.js" } }];
+  const { lines } = await runPage({ page: "", files, role: { tabs: 2 }, faults, forMs: 6_000, scenario });
+  expect(lines("tab2").slice(0, 4)).toEqual(["found", "found", "found", "found"]);
+});
+
 test("it handles the requests of a dedicated worker", async () => {
   const page = 'container.oncontrollerchange = () => new Worker("/own.js");';
   const worker =
