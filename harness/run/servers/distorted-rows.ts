@@ -1,4 +1,4 @@
-/** Keeps failures that need no fault, such as those of a rate limit, out of the table of a service. */
+/** Keeps two kinds of failure from the limits on a service: those that need no fault, as with a rate limit, and those that the simulation causes. */
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { type Disruption, isRollout, judgedFailures } from "../../check/servers/disruptions.ts";
@@ -22,8 +22,28 @@ function limitedFailures(row: Disruption, limits: readonly Limit[]): number {
 function isInDoubt(row: Disruption, requests: readonly RecordedOperation[], limits: readonly Limit[]): boolean {
   if (judgedFailures(row) && requests.some(({ reason }) => reason?.includes("HTTP 429"))) return true;
   if (isRollout(row) && judgedFailures(row) && !limitsDrops(limits, row.service!)) return true;
-  const { writes: _writes, ...ofRequests } = row;
-  return limitedFailures(row, limits) > 0 && exceedsLimit(limits, [ofRequests]);
+  return limitedFailures(row, limits) > 0 && exceedsRequestLimit(row, limits);
+}
+
+function exceedsRequestLimit({ writes: _writes, ...ofRequests }: Disruption, limits: readonly Limit[]): boolean {
+  return exceedsLimit(limits, [ofRequests]);
+}
+
+function asUntested(row: Disruption, reason: string): Disruption {
+  const { requests: _requests, afterFaultUs: _afterFaultUs, caveat: _caveat, ...rest } = row;
+  return { ...rest, resumption: { kind: "untested", reason } };
+}
+
+/** Kubernetes would have kept the only pod until its replacement was ready, so the outage of its restart exceeds no limit. */
+export function withoutOmittedSurges({ scenario }: Prepared, recording: PlayedRecording): PlayedRecording {
+  const { findings, observations = [] } = recording;
+  const names = observations.flatMap(({ code, place }) => (code === "omitted-surge" ? `${place}:restart` : []));
+  if (findings?.disruptions === undefined || names.length === 0) return recording;
+  const isDistorted = (row: Disruption): boolean =>
+    names.includes(row.name) && !isRollout(row) && row.resumption.kind !== "never" && exceedsRequestLimit(row, scenario.limits);
+  const reason = "its only pod has a claim or a UDP port, so the test cannot start the new pod beside the old one";
+  const disruptions = findings.disruptions.map((row) => (isDistorted(row) ? asUntested(row, reason) : row));
+  return { ...recording, findings: { ...findings, disruptions } };
 }
 
 /** Repeats the requests without the faults, and marks a row as untested if they fail there too. */
@@ -64,8 +84,6 @@ function distorted(
     ({ figure, most }) => figure === "failed-requests" && judged > most && judged - failed <= most,
   );
   if (failed < minCalmShare * judged && !explainsExcess) return undefined;
-  const { requests: _requests, afterFaultUs: _afterFaultUs, caveat: _caveat, ...rest } = row;
   const status = /HTTP \d{3}/.exec(errors[0]!.reason)?.[0];
-  const reason = `${failed} of its requests also fail without any fault${status ? `, with ${status}` : ""}`;
-  return { ...rest, resumption: { kind: "untested", reason } };
+  return asUntested(row, `${failed} of its requests also fail without any fault${status ? `, with ${status}` : ""}`);
 }

@@ -19,7 +19,7 @@ import type { Prepared } from "../prepared.ts";
 import type { Run, TracedRun } from "../run.ts";
 import { record, recordToConfirm } from "../simulate.ts";
 import { clientFactsOf } from "./client-facts.ts";
-import { withoutDistortedRows } from "./distorted-rows.ts";
+import { withoutDistortedRows, withoutOmittedSurges } from "./distorted-rows.ts";
 import { disruptionAfterShrinking } from "./failed-disruption.ts";
 import { withKeptAddresses } from "./failure/addresses.ts";
 import { withDiskModel } from "./failure/disk-model.ts";
@@ -58,7 +58,7 @@ export const servers: Kind<Prepared> = {
 
 /** The run of a service is compared with runs that have no faults. */
 function confirm(prepared: Prepared, seed: number, recording: PlayedRecording, plan: Plan): PlayedRecording {
-  const undistorted = withoutDistortedRows(prepared, seed, recording, recordControl);
+  const undistorted = withoutDistortedRows(prepared, seed, withoutOmittedSurges(prepared, recording), recordControl);
   // A worker that has gone silent often loses work too, and one run can confirm both.
   const lasting: RegularLink[] = [];
   const hasSilences = (recording.findings?.silences?.length ?? 0) > 0;

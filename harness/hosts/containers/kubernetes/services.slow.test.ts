@@ -82,6 +82,11 @@ it("does not blame the only pod for a surge that its claim prevents, in the tabl
   expect([status, said]).toEqual([0, expect.stringContaining(gap)]);
   const replayed = await seedquake(replay);
   expect([replayed.status, replayed.said]).toEqual([0, expect.stringContaining(gap)]);
+
+  for (const limits of [{ "no-failures-in": ["web:restart"] }, { "failed-requests": 0 }]) {
+    const limited = await rollOut(":", { readinessProbe, volumeMounts }, { volumes }, { limits });
+    expect([limited.status, limited.said]).toEqual([3, expect.stringContaining("cannot start the new pod beside the old one")]);
+  }
 });
 
 it("syncs an unchanged file quickly", async () => {
