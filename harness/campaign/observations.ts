@@ -22,7 +22,7 @@ const finders: readonly ((prepared: Prepared, totals: CampaignTotals, ending: En
   limitsWithoutValue,
   uncheckedResponses,
   unfinishedChanges,
-  uncheckedWork,
+  ({ scenario }, { observations }) => uncheckedWork(scenario, observations.data()),
   ({ scenario }, { coverage }) =>
     coverage === undefined || scenario.require.exercisedPpm !== undefined ? [] : unracedWrites(coverage),
   (prepared, totals, ending) => campaignKindOf(prepared).untestedDemands(prepared, totals, ending),

@@ -3,9 +3,11 @@
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
+import { uncheckedWork } from "../../campaign/unchecked-work.ts";
 import { unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { classOf } from "../../observations/allow.ts";
+import { observationRows } from "../../observations/codes/index.ts";
 import { type Classified, observationNotes } from "../../observations/notes.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
@@ -233,8 +235,12 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     for (const line of [...details, ...disruptionLines(alone, how)]) out(line);
     const { violation } = bare;
     const isOverLimit = exceedsLimit(alone);
-    const passes = bare.verdict === "valid" && !isOverLimit;
+    const observed = classifiedOf(scenario, bare);
+    const untested = observed.find((one) => one.class === "untested");
+    const isValid = bare.verdict === "valid" && untested === undefined;
+    const passes = isValid && !isOverLimit;
     noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
+    if (untested !== undefined) noteProblem("nothing-checked");
     if (violation !== undefined) for (const line of [...violationLines(alone, violation, how, bare.digest), ""]) out(line);
     const stored = earlier?.digest === bare.digest ? readAnalysis(earlier.failure) : undefined;
     const why = (explains && canAnalyse(scenario, bare) ? await analyse(executor, scenario, flags) : stored) ?? {};
@@ -253,7 +259,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     if (isOld && passes) {
       out(`${paint("yellow", "not reproduced")} (seed ${seed}, digest ${bare.digest}); report ${page}`);
     } else if (violation === undefined) {
-      for (const line of [verdictLine(bare, seed, page, isOverLimit), ...lastLinesOf(traced)]) out(line);
+      const judged: Run = untested === undefined ? bare : { ...bare, verdict: "unknown", unknown: untested.text };
+      for (const line of [verdictLine(judged, seed, page, isOverLimit), ...lastLinesOf(traced)]) out(line);
     } else {
       const isMinimal = scenario.explicit !== undefined || workloadOf(scenario, catalogue).isMinimal?.(traced.plan.operations);
       // `run` has no --mutation.
@@ -262,7 +269,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       if (isNew === true) out(`new file  ${inFolder(how.out, reported.folder, "counterexample.yaml")}`);
     }
     for (const note of scenario.notes ?? []) out(`note: ${note}`);
-    for (const line of observationLines(scenario, bare)) out(line);
+    const listed = observed.map((one): Classified => (one === untested ? { ...one, isInReason: true } : one));
+    for (const line of testedLines({ notes: observationNotes(listed, scenario.allow, isValid) })) out(line);
     if (changed !== undefined) out(`note: ${visible(changed)}`);
     if (traced.digest !== bare.digest && violation?.check !== "determinism") {
       complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");
@@ -291,7 +299,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     if (comparison.note !== undefined) out(comparison.note);
     if (!repeats) out(doesNotRepeat);
     if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
-    return statusWithoutViolation(scenario, isOverLimit, bare.verdict === "valid" && isUnsearched !== true);
+    return statusWithoutViolation(scenario, isOverLimit, isValid && isUnsearched !== true);
   });
 }
 
@@ -304,9 +312,11 @@ function statusWithoutViolation({ expect }: Scenario, isOverLimit: boolean, isVa
   return isValid ? exit.asExpected : exit.undecided;
 }
 
-function observationLines({ allow }: Scenario, { observations = [], verdict }: Run): string[] {
-  const classified = observations.map((one) => ({ ...one, class: classOf(one, allow) }));
-  // One run is not meant to test all that its scenario demands.
-  const ofRun = classified.map((one): Classified => (one.class === "untested" ? { ...one, class: "gap" } : one));
-  return testedLines({ notes: observationNotes(ofRun, allow, verdict === "valid") });
+/** One run is not meant to test all that its scenario demands, so few of its observations keep the class `untested`. */
+function classifiedOf(scenario: Scenario, { observations = [], verdict }: Run): Classified[] {
+  const all = verdict === "valid" ? [...observations, ...uncheckedWork(scenario, observations)] : observations;
+  return all.map((one) => {
+    const observed = classOf(one, scenario.allow);
+    return { ...one, class: observed === "untested" && observationRows[one.code].judgesSingleRun !== true ? "gap" : observed };
+  });
 }
