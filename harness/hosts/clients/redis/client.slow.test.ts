@@ -26,8 +26,13 @@ describe("one server behind a proxy", () => {
     expect(read(counterexample)).toContain("redis://:{{secret:./s.yaml}}@proxy:7000");
     const replayed = await seedquake(`replay ${counterexample}`);
     expect(replayed.said).toContain("the digest matches");
-    expect(textOf("reports")).toContain("$PASSWORD");
-    expect(found.said + replayed.said + textOf("reports")).not.toContain("hunter");
+    // The trace has the client's AUTH. The mask takes its name from the server's option, which has the same value.
+    expect(textOf("reports")).toContain(String.raw`auth\r\n$9\r\n$REQUIREPASS\r\n`);
+    // It is also sought in hexadecimal, as a list of bytes, and at each of the three offsets in base64.
+    const bytes = Buffer.from("hunter");
+    const inBase64 = [0, 1, 2].map((offset) => btoa("hunter/22".slice(offset, offset + 6)));
+    const output = found.said + replayed.said + textOf("reports");
+    expect(["hunter", bytes.toString("hex"), bytes.join(), ...inBase64].filter((form) => output.includes(form))).toEqual([]);
   });
 
   it("keeps those that it has synced", async () => {
