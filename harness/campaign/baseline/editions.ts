@@ -10,6 +10,7 @@
  */
 
 import { edition } from "../../scenario/stored/edition.ts";
+import type { Scenario } from "../../worlds/scenario.ts";
 import type { BaselineEntry } from "./file.ts";
 
 /** Whether a record of seeds, figures or a run was made by another edition. Releases up to 0.13.0 stated no edition. */
@@ -24,4 +25,13 @@ export function lackSymptoms(entries: readonly BaselineEntry[]): boolean {
   const isRecent = ({ seeds, figures, originFigures }: BaselineEntry): boolean =>
     seeds !== undefined || (figures ?? originFigures)?.digest !== undefined;
   return entries.some(listsRuns) && !entries.some(isRecent);
+}
+
+/** The entry with today's name of its limit. `migrateLimits` renames the limit in the scenario itself, and explains why. */
+export function withCurrentLimits(entry: BaselineEntry, { roundTrip }: Scenario): BaselineEntry {
+  if (roundTrip === undefined) return entry;
+  if (entry.check === "limit writes-resume") return { ...entry, check: "limit requests-resume" };
+  if (entry.figures?.limits["writes-resume"] === undefined) return entry;
+  const { "writes-resume": time, ...others } = entry.figures.limits;
+  return { ...entry, figures: { ...entry.figures, limits: { "requests-resume": time, ...others } } };
 }

@@ -5,6 +5,7 @@ import { examineCampaign } from "../../campaign/baseline/collect/index.ts";
 import { inheritedEntries, withAllVariations, withUntestedNote } from "../../campaign/baseline/collect/regressions.ts";
 import { runnerOn } from "../../campaign/baseline/collect/runner.ts";
 import { mergeUpdates } from "../../campaign/baseline/concurrent-updates.ts";
+import { withCurrentLimits } from "../../campaign/baseline/editions.ts";
 import { isUnjudged } from "../../campaign/baseline/figures.ts";
 import {
   type BaselineEntry,
@@ -83,7 +84,7 @@ export class BaselineGate {
     const runner = runnerOn(executor, catalogue, interrupted);
     const hasMetKnownBug = this.hasMetKnownBug(ran);
     const campaign = hasMetKnownBug ? await withAllVariations(runner, ran, options) : ran;
-    this.maskEntries(campaign, catalogue);
+    this.migrateEntries(campaign, catalogue);
     const own = this.entriesOf(fullName(campaign.scenario));
     const known = [...own, ...this.inheritedBy(campaign)];
     const examined = await examineCampaign(runner, campaign, known, this.isUpdate);
@@ -111,11 +112,13 @@ export class BaselineGate {
     return [...this.entries, ...campaigns.flatMap((campaign) => this.inheritedBy(campaign))];
   }
 
-  /** Masks the passwords that older entries quote, as they are masked in this campaign's failures. */
-  private maskEntries({ scenario, failures }: Campaign, catalogue: Catalogue): void {
+  /** Gives older entries today's names of limits, and masks the passwords that they quote as in this campaign's failures. */
+  private migrateEntries({ scenario, failures }: Campaign, catalogue: Catalogue): void {
     const secrets = secretsOf(scenario, catalogue).all;
     const found = failures.flatMap(({ violation }) => causesOf(violation));
-    this.entries = this.entries.map((entry) => (entry.scenario === fullName(scenario) ? remasked(entry, found, secrets) : entry));
+    this.entries = this.entries.map((entry) =>
+      entry.scenario === fullName(scenario) ? remasked(withCurrentLimits(entry, scenario), found, secrets) : entry,
+    );
   }
 
   /** The comparison with the baseline, for reports. */

@@ -1,7 +1,7 @@
 /** The round trip through the command line, against a small service with one behaviour in each test. */
 
-import { realpathSync } from "node:fs";
-import { basename } from "node:path";
+import { readFileSync, realpathSync } from "node:fs";
+import { basename, join } from "node:path";
 import { expect, it } from "vitest";
 import { composeProject } from "../../containers/common/testing/compose-project.ts";
 import { installedFiles, shellFiles } from "../../images/testing/build.ts";
@@ -146,7 +146,7 @@ it("fails a repetition, unless a limit judges it", async () => {
   expect([status, said]).toEqual([1, expect.stringContaining("repeated-writes was")]);
 });
 
-it("gives the jobs of an app file a power cut, and accepts a baseline with the rows of a store", async () => {
+it("gives the jobs of an app file a power cut, and calls nothing new with a baseline that has the rows of a store", async () => {
   write(
     "app.js",
     `import { defineApp } from "seedquake/app";
@@ -157,12 +157,24 @@ it("gives the jobs of an app file a power cut, and accepts a baseline with the r
       } });`,
   );
   const removed = { compose: undefined, images: undefined, connect: undefined, write: undefined, read: undefined };
-  const keys = { ...removed, app: "./app.js", workload: { jobs: { operations: 20, within: "5s" } }, check: "done-at-least-once" };
-  const recorded = await runWith({ MODE: "" }, keys, "--shrink none --baseline known.json --update-baseline");
-  expect(recorded.said).toMatch(/writes were lost after web lost power/);
-  write("known.json", read("known.json").replaceAll(/"web:(kill|power-cut)"/g, '"$1"'));
-  const { status, said } = await runWith({ MODE: "" }, keys, "--shrink none --baseline known.json");
-  expect([status, said]).toEqual([0, expect.stringContaining("the rows were not compared")]);
+  const workload = { jobs: { operations: 20, within: "5s" } };
+  const keys = { ...removed, app: "./app.js", workload, limits: { "writes-resume": "1ms" } };
+  const gate = (more = "") => runWith({ MODE: "" }, keys, `--shrink none --baseline known.json${more}`);
+  // 0.11.0 wrote it for this project, with a lost job and the exceeded limit.
+  write(
+    "known.json",
+    readFileSync(join(import.meta.dirname, "../../../dev/testing/released/0.11.0/baseline-of-jobs.json"), "utf8"),
+  );
+  const outdated = await gate();
+  expect(outdated.status, outdated.said).toBe(3);
+  expect(outdated.said).toMatch(/writes were lost after web lost power/);
+  expect(outdated.said).toMatch(/web:power-cut lost-writes is inconclusive: [^;]*; [^;]*\(rule earlier-version\)/);
+  expect(outdated.said).not.toMatch(/is new|fixed/);
+  await gate(" --update-baseline");
+  expect(read("known.json")).toContain('"web:power-cut"');
+  expect(read("known.json")).not.toMatch(/"power-cut":\{|writes-resume/);
+  const { status, said } = await gate();
+  expect(status, said).toBe(0);
 });
 
 it.each([10, 32])("has no verdict for a list with pages of %d", async (PAGE) => {
