@@ -68,29 +68,38 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
   const kinds = new Map<string, DeclarationKind>();
   const varEdits: Edit[] = [];
   const functions: GlobalFunction[] = [];
-  /** For each block around the current node. */
+  /** For each scope around the current node. */
   const lexicalNames: string[][] = [];
   const parents = new Map<unknown, AnyNode>();
-  const noteLoop = (node: Loop, state: undefined, visit: WalkerCallback<undefined>): void => {
-    parents.set(node.type === "ForStatement" ? node.init : node.left, node);
-    base[node.type]!(node as never, state, visit);
+  const visitScope = (node: AnyNode, names: string[], visit: WalkerCallback<undefined>): void => {
+    lexicalNames.push(names);
+    base[node.type]!(node as never, undefined, visit);
+    lexicalNames.pop();
+  };
+  const visitParent = (node: AnyNode, children: readonly AnyNode[], visit: WalkerCallback<undefined>): void => {
+    for (const child of children) parents.set(child, node);
+    visitScope(node, children.flatMap(lexicalNamesOf), visit);
+  };
+  const noteLoop = (node: Loop, _: undefined, visit: WalkerCallback<undefined>): void => {
+    const head = node.type === "ForStatement" ? node.init : node.left;
+    visitParent(node, head ? [head] : [], visit);
   };
   recursive<undefined>(program, undefined, {
     ...{ ForStatement: noteLoop, ForInStatement: noteLoop, ForOfStatement: noteLoop, Function() {}, Class() {} },
-    BlockStatement(node, state, visit) {
-      for (const statement of node.body) parents.set(statement, node);
-      lexicalNames.push(node.body.flatMap(lexicalNamesOf));
-      base.BlockStatement!(node, state, visit);
-      lexicalNames.pop();
-    },
-    SwitchStatement(node, state, visit) {
-      for (const statement of node.cases.flatMap(({ consequent }) => consequent)) parents.set(statement, node);
-      base.SwitchStatement!(node, state, visit);
-    },
+    BlockStatement: (node, _, visit) => visitParent(node, node.body, visit),
+    SwitchStatement: (node, _, visit) =>
+      visitParent(
+        node,
+        node.cases.flatMap(({ consequent }) => consequent),
+        visit,
+      ),
+    // A plain name does not count, because `var` may declare it again.
+    CatchClause: (node, _, visit) =>
+      visitScope(node, node.param?.type === "Identifier" ? [] : namesIn(node.param ?? null), visit),
     FunctionDeclaration(given) {
       const node = given as FunctionDeclaration;
       if (program.body.includes(node)) functions.push({ ...node, scope: undefined });
-      // In code that is not strict, an ordinary function in a block is also a variable, unless a block around it has that name.
+      // In code that is not strict, an ordinary function in a block is also a variable, unless a scope around it has that name.
       else if (!isStrict && !node.async && !node.generator && !lexicalNames.flat().includes(node.id.name))
         functions.push({ ...node, scope: parents.get(node) ?? node });
     },
