@@ -24,11 +24,10 @@ export interface Served<Found> {
 /** Looks for the path of a URL in one version. */
 type LookUp<Found> = (version: Code, pathname: string) => Found | undefined;
 
-/** Each role has its own `Code`, so a site with several roles has several in each version. */
 interface Site {
-  readonly version: Version;
-  readonly current: Set<Code>;
-  readonly earlier: readonly Code[];
+  current: Version;
+  /** Each role has its own `Code`, so a site with several roles has several in each version. */
+  readonly loaded: Readonly<Record<Version, Set<Code>>>;
 }
 
 function firstIn<Found>(versions: Iterable<Code>, { pathname }: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
@@ -45,22 +44,23 @@ export class Deployment {
 
   /** A page at this URL has begun to load. */
   noteLoad({ origin }: URL, version: Version, code: Code): void {
-    const site = this.sites.get(origin);
-    if (site?.version === version) site.current.add(code);
-    else this.sites.set(origin, { version, current: new Set([code]), earlier: [...(site?.current ?? [])] });
+    const site = this.sites.getOrInsertComputed(origin, () => ({ current: version, loaded: { old: new Set(), new: new Set() } }));
+    site.current = version;
+    site.loaded[version].add(code);
   }
 
   /** Finds what the site serves at a URL. `own`: the version of the page or the worker that requests it. */
   find<Found>(own: Code, url: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
-    const current = [...(this.sites.get(url.origin)?.current ?? [])];
-    if (current.includes(own)) return firstIn([own], url, lookUp);
-    const isHashed = current.some((version) => isBesideModule(version, url.pathname));
-    return firstIn(isHashed ? [own, ...current] : [...current, own], url, lookUp);
+    const site = this.sites.get(url.origin);
+    if (site === undefined) return firstIn([own], url, lookUp);
+    const current = site.loaded[site.current];
+    const isOwnFirst = current.has(own) || current.values().some((version) => isBesideModule(version, url.pathname));
+    return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own]), url, lookUp);
   }
 
   /** Like `find`, for a request that the browser makes on behalf of no page. */
   findLatest<Found>(url: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
     const site = this.sites.get(url.origin);
-    return site && firstIn([...site.current, ...site.earlier], url, lookUp);
+    return site && firstIn(new Set([...site.loaded[site.current], ...site.loaded.new, ...site.loaded.old]), url, lookUp);
   }
 }
