@@ -480,7 +480,7 @@ function refuseUnservedWorkload(
       ["workload", serving],
       "workload-not-served",
       world.nodeKind === "machines"
-        ? `${protocol.name} has no function \`operate\`, which the workload ${serving} needs; write how a client performs one operation, as in async operate(op, { servers }) { ... }, or use the workload api`
+        ? `${protocol.name} has no function \`operate\`, which the workload ${serving} needs; write how a client performs one operation, as in async operate(op, { servers }) { ... }, or use the workload api. If a device loads its call of runNode by a computed name, list that file under the role's \`modules\``
         : `${protocol.name} does not support the workload ${serving}; expected one of ${protocol.workloads.join(", ")}`,
       "key",
     );
