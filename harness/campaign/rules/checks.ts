@@ -54,7 +54,7 @@ export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
     if (absent !== undefined)
       return { code: "nothing-checked", reason: `${prefix} for ${absent}, because ${whyAbsent(absent, rows)}` };
     if (!rows.some((row) => hasValue(row, limit)))
-      return { code: "nothing-checked", reason: `${prefix} for any row, because ${whyUnmeasured(totals)}` };
+      return { code: "nothing-checked", reason: `${prefix} for any row, because ${whyUnmeasured(rows)}` };
     const [first, ...others] = rows.filter((row) => !hasValue(row, limit) && isRequired(row, totals));
     if (first === undefined) continue;
     const why = first.resumption.kind === "untested" ? first.resumption.reason : "its lost writes could not be counted";
@@ -98,8 +98,9 @@ function isRequired(row: Disruption, { metrics }: CampaignTotals): boolean {
   return row.omission !== "inapplicable" && !isUnavailable;
 }
 
-function whyUnmeasured({ metrics }: CampaignTotals): string {
-  const rows = (metrics.search?.disruptions ?? []).filter(({ seed }) => seed !== undefined);
+/** `ofLimit`: the rows that the limit judges. */
+function whyUnmeasured(ofLimit: readonly Disruption[]): string {
+  const rows = ofLimit.filter(({ seed }) => seed !== undefined);
   if (rows.length === 0)
     return `no run had a standard disruption; use the default strategy. They also need ${describeNeeds("disruptions")}`;
   if (rows.every(({ resumption }) => resumption.kind === "untested"))
