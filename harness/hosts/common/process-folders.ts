@@ -55,9 +55,10 @@ export function cleanUpAtExit(): void {
   if (cleansUp) return;
   cleansUp = true;
   const parent = tmpdir();
+  removeAbandonedFolders(parent);
   process.on("exit", () => {
     for (const path of own) rmSync(path, { recursive: true, force: true });
-    removeAbandonedFolders(parent, (pid) => (isMainThread && pid === process.pid) || hasEnded(pid));
+    if (isMainThread) removeAbandonedFolders(parent, (pid) => pid === process.pid);
   });
 }
 
