@@ -57,10 +57,13 @@ const adviceHints = named(`MADV_NORMAL MADV_RANDOM MADV_SEQUENTIAL MADV_WILLNEED
   MADV_HUGEPAGE MADV_NOHUGEPAGE`);
 const advices = new Choices(
   "madvise",
-  { ...named("MADV_DONTNEED MADV_FREE MADV_DONTFORK MADV_DOFORK"), ...adviceHints },
+  { ...named("MADV_DONTNEED MADV_FREE MADV_REMOVE MADV_DONTFORK MADV_DOFORK"), ...adviceHints },
   {
-    notes: { ...noted(adviceHints, "It has no effect."), MADV_FREE: "The pages are freed at once." },
-    missing: named("MADV_REMOVE"),
+    notes: {
+      ...noted(adviceHints, "It has no effect."),
+      MADV_FREE: "The pages are freed at once.",
+      MADV_REMOVE: "It is missing for shared writable mappings. For others it fails, as on Linux.",
+    },
     absent: named(`MADV_MERGEABLE MADV_UNMERGEABLE MADV_WIPEONFORK MADV_KEEPONFORK MADV_POPULATE_READ MADV_POPULATE_WRITE
       MADV_COLLAPSE MADV_GUARD_INSTALL`),
   },
@@ -186,6 +189,12 @@ function discard(space: AddressSpace, { start, end, backing, protection, isShare
   if (!isShared && !isPatched) space.stub.call("madvise", start, end - start, mman.MADV_DONTNEED);
 }
 
+/** MADV_REMOVE. Linux refuses it for private memory too, where tcmalloc tries it before each MADV_DONTNEED. */
+function refuseRemoval({ kernel }: Thread, { backing, isShared, staysReadOnly }: Region): never {
+  if (isShared && staysReadOnly !== true) kernel.unsupported("madvise with MADV_REMOVE of a shared mapping", "EINVAL");
+  return fail(isShared || backing?.contents !== undefined ? "EACCES" : "EINVAL");
+}
+
 function advise(thread: Thread, start: number, length: number, advice: number): void {
   const { memory: space } = thread;
   // Programs pass an invalid advice to find out whether an emulator ignores the call.
@@ -194,6 +203,7 @@ function advise(thread: Thread, start: number, length: number, advice: number): 
   // As on Linux, the advice applies to what is mapped even if there are gaps.
   for (const part of space.regions.within(start, endOfRange(start, length))) {
     if (advice === mman.MADV_FREE && (part.isShared || part.backing?.contents !== undefined)) fail("EINVAL");
+    if (advice === mman.MADV_REMOVE) refuseRemoval(thread, part);
     // A real MADV_FREE would leave it to the real kernel when pages are zeroed.
     if (advice === mman.MADV_DONTNEED || advice === mman.MADV_FREE) discard(space, part);
     if (advice === mman.MADV_DONTFORK || advice === mman.MADV_DOFORK)

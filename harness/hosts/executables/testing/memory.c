@@ -42,6 +42,9 @@ static void errors(void) {
   CALL(munmap, memory, 0);
   CALL(msync, memory, PAGE, MS_SYNC | MS_ASYNC);
   CALL(madvise, memory + 1, PAGE, MADV_DONTNEED);
+  CALL(madvise, memory, PAGE, MADV_REMOVE);
+  CALL(madvise, map(1, READ_WRITE, MAP_PRIVATE, fd), PAGE, MADV_REMOVE);
+  CALL(madvise, map(1, PROT_READ, MAP_SHARED, reader), PAGE, MADV_REMOVE);
   CALL(read, open("/dev/zero", O_RDONLY), map(1, PROT_READ, ANONYMOUS, -1), 1);
   CALL(write, fd, map(1, PROT_NONE, ANONYMOUS, -1), 1);
 
