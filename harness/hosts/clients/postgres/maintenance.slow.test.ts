@@ -16,7 +16,7 @@ const runLastDisruptions = (...lines: string[]) =>
 describe.skipIf(lacks("postgres"))("PostgreSQL", () => {
   it("keeps its records through checkpoints, switches of the log and vacuums", async () => {
     const workload = "workload: { records: { operations: 20, within: 1s } }";
-    const file = write("s.yaml", app, supports, workload, "runs: 4", "reach: [checkpoint, switch-log, vacuum]");
+    const file = write("s.yaml", app, "supports: [maintenance]", workload, "runs: 4", "reach: [checkpoint, switch-log, vacuum]");
     const { status, said } = await run(file, ...options);
     expect(status, said).toBe(0);
   });
