@@ -67,11 +67,14 @@ function failoverClaim(scenario: Scenario, { metrics: { search }, effects }: Cam
   return text === undefined ? [] : [claimNotTested("failover", text)];
 }
 
-function maintenanceClaim({ scenario, protocol }: Prepared, { facts = {} }: Campaign["metrics"]): Observation[] {
+function maintenanceClaim({ scenario, protocol }: Prepared, metrics: Campaign["metrics"]): Observation[] {
   const { maintenance = [] } = protocol;
+  const { facts = {}, unavailableMaintenance = {} } = metrics;
   if (scenario.toleratesMaintenance !== true || maintenance.some((name) => (facts[name] ?? 0) > 0)) return [];
-  const text = "`supports: [maintenance]`, because no maintenance operation has succeeded; more runs may be needed";
-  return [claimNotTested("maintenance", text)];
+  const why = maintenance.every((name) => name in unavailableMaintenance)
+    ? "no maintenance operation is available; make one available, or remove the entry"
+    : "no maintenance operation has succeeded; more runs may be needed";
+  return [claimNotTested("maintenance", `\`supports: [maintenance]\`, because ${why}`)];
 }
 
 const threadAdvice =

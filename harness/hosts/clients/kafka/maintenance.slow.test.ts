@@ -2,7 +2,7 @@
 
 import { execSync } from "node:child_process";
 import { beforeAll, expect, it } from "vitest";
-import { bothRows, serverProject } from "../testing/server-project.ts";
+import { bothRows, noMaintenance, serverProject } from "../testing/server-project.ts";
 
 const { folder, run, runLastDisruptions } = serverProject(
   ...["kafka.app.ts", "kafka-acls.app.ts", "create-acls.ts"].map((file) => `harness/hosts/clients/testing/${file}`),
@@ -20,8 +20,9 @@ it("performs every operation with three replicas on four brokers", async () => {
 });
 
 it("lists what a user may not do", async () => {
-  const lines = ["workload: { records: { operations: 10, within: 1s } }", "runs: 2"];
+  const lines = ["supports: [maintenance]", "workload: { records: { operations: 10, within: 1s } }", "runs: 2"];
   const { status, said } = await run("kafka-acls", lines, "kafka://app:a-made-up-password@kafka:9094");
-  expect(status, said).toBe(0);
+  expect(status, said).toBe(3);
+  expect(said).toMatch(noMaintenance);
   expect(said).toContain("shrink-segments, because the user has no right to IncrementalAlterConfigs");
 });

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { lacks } from "../../live/databases/testing/servers.ts";
-import { bothRows, serverProject } from "../testing/server-project.ts";
+import { bothRows, noMaintenance, serverProject } from "../testing/server-project.ts";
 
 const { run, runLastDisruptions } = serverProject();
 
@@ -24,8 +24,10 @@ describe.skipIf(lacks("mongod"))("MongoDB", () => {
   });
 
   it("lists what a user may not do", async () => {
-    const { status, said } = await run("mongodb-guest", ["workload: { records: { operations: 10, within: 1s } }", "runs: 2"]);
-    expect(status, said).toBe(0);
+    const lines = ["supports: [maintenance]", "workload: { records: { operations: 10, within: 1s } }", "runs: 2"];
+    const { status, said } = await run("mongodb-guest", lines);
+    expect(status, said).toBe(3);
+    expect(said).toMatch(noMaintenance);
     expect(said).toMatch(/operation (fsync|compact), because the user has no right to \1/);
   });
 });

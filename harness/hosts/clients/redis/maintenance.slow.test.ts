@@ -4,6 +4,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { clusterServices, redisProject, server } from "../testing/redis-project.ts";
+import { noMaintenance } from "../testing/server-project.ts";
 
 const supports = ["persistence", "maintenance"];
 const once = "run s.yaml --workers 1 --shrink none";
@@ -56,7 +57,8 @@ describe("a primary with a replica", () => {
     const scenario = { connect: "redis://app:made-up@a", supports: ["maintenance"], workload, runs: 4 };
     setUp({ a: server("--user app on nopass ~* +@all -bgsave") }, scenario);
     const { status, said } = await seedquake();
-    expect(status, said).toBe(0);
+    expect(status, said).toBe(3);
+    expect(said).toMatch(noMaintenance);
     expect(said).toContain("not tested: the maintenance operation snapshot, because the user has no right to BGSAVE");
     expect(said).toContain("not tested: the maintenance operation rewrite-log, because the server has no append-only file");
   });

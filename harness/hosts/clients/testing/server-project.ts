@@ -19,13 +19,13 @@ export function serverProject(...files: string[]) {
   function run(app: string, lines: readonly string[], connect = "", ...args: string[]) {
     const isCopied = files.some((file) => basename(file) === `${app}.app.ts`);
     const path = isCopied ? "." : relative(folder, join(root, "harness/dev/testing/fixtures/clients"));
-    const file = write("s.yaml", `app: ${path}/${app}.app.ts`, "supports: [persistence, maintenance]", ...lines);
+    const file = write("s.yaml", `app: ${path}/${app}.app.ts`, ...lines);
     return startWith({ CONNECT: connect }, "run", file, "--workers", "1", "--shrink", "none", "--verbose", ...args).ended;
   }
 
   /** That run performs each operation once, then a switchover, and then lets a replica fall behind. */
   const runLastDisruptions = (app: string, lines: readonly string[], connect = "") =>
-    run(app, ["faults: [tolerated]", "runs: 1", ...lines], connect, "--seed", "3");
+    run(app, ["supports: [persistence, maintenance]", "faults: [tolerated]", "runs: 1", ...lines], connect, "--seed", "3");
 
   return { folder, run, runLastDisruptions };
 }
@@ -33,3 +33,6 @@ export function serverProject(...files: string[]) {
 /** Both rows of that run have a result. */
 export const bothRows =
   /planned switchover (?:no interruption|[\d.]+ s) 0 of \d+ 3 replica falls far behind (?:no interruption|[\d.]+ s) 0 of/;
+
+/** The user may perform no operation, and that is the only reason for the inconclusive result. */
+export const noMaintenance = /no maintenance operation is available;.* allow: \[\{ code: claim-not-tested, at: maintenance \}\]/;
