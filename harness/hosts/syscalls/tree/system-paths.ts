@@ -228,6 +228,7 @@ export const systemPaths: PathTable = {
   "/proc/sys/kernel/random/uuid": lines((task) => [randomUuid(task)], "The bytes follow the seed."),
   "/proc/sys/net/core/somaxconn": value(4_096),
   "/proc/sys/vm/max_map_count": value(262_144),
+  "/proc/sys/vm/mmap_min_addr": value(65_536),
   "/proc/sys/vm/overcommit_memory": lines(() => ["1"], "As this setting says, no allocation is refused for its size."),
   ...resourcePaths,
   ...networkPaths,
