@@ -177,7 +177,8 @@ describe.skipIf(lacks("postgres"))("requests", () => {
       ["POST /second", "copy", expect.stringContaining("users")],
       ["POST /charge", "reverse order", expect.stringContaining("500")],
     ]);
-    expect(run.notes.filter((note) => note.includes("retried"))).toEqual([expect.stringMatching(/POST \/refund .* 2 calls/)]);
+    const example = expect.stringMatching(/POST \/refund .* retried.* 2 calls/);
+    expect(run.observations).toEqual([expect.objectContaining({ code: "best-effort-call", example })]);
   });
 
   it("finds an exhausted pool without disturbing later tests, and a race after the response", async () => {
