@@ -70,7 +70,7 @@ it.each([
 });
 
 it("waits for the lease of a poller that was killed, also without background", async () => {
-  const { verdict, notes } = await run(leasedOutbox, 3);
+  const { verdict, notes } = await run(leasedOutbox, 12);
   expect(verdict).toBe("as expected");
   expect(notes!.join("\n")).toContain("outbox recorded further attempts");
 });
