@@ -62,6 +62,12 @@ it.each([
   expect(credentialsInArguments(command).flatMap(Object.values)).toContain(secret);
 });
 
+it("takes the address of a webhook for a credential, but not the route that receives one", () => {
+  expect(credentialsInData({ webhooks: ["POST /hooks/*", "handlePayment"] })).toEqual([]);
+  const secrets = [{ WEBHOOK: "https://chat.test/hook" }, { WEBHOOK: "T04/k3x9q7w2z8v4" }, { WEBHOOK_SECRET: "plain words" }];
+  expect(credentialsInData(secrets)).toEqual(secrets);
+});
+
 it("takes no option for a credential", () => {
   expect(credentialsInData({ args: ["--auth", "--verbose", "--token-ttl", "3600"] })).toEqual([]);
 });

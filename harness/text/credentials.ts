@@ -85,7 +85,8 @@ export function isCredential(name: string, text: string): boolean {
   const kind = kindOfName(name);
   if (kind === undefined || !mayBePassword(text)) return false;
   if (/^\w+:\/\//.test(text)) return /hook/i.test(name);
-  if (kind === "credential" || looksGenerated(text)) return true;
+  // The setting may also name the route that receives a webhook.
+  if ((kind === "credential" && !/hooks?$/i.test(name)) || looksGenerated(text)) return true;
   return kind === "key" && text.length >= 12 && !namesKeyOfMap(name);
 }
 
