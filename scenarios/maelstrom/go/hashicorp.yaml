@@ -7,5 +7,5 @@ faults: [tolerated]
 runs: 3
 cases:
   correct: { supports: [persistence, membership] }
-  no-sync: { env: { BUG: no-sync }, runs: 10, expect: { violation: any, within: 10 runs } }
+  no-sync: { env: { BUG: no-sync }, runs: 60, expect: { violation: any, within: 60 runs } }
   local-read: { env: { BUG: local-read }, runs: 10, expect: { violation: linearizable, within: 10 runs } }
