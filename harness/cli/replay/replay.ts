@@ -3,15 +3,12 @@
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { uncheckedWork } from "../../campaign/unchecked-work.ts";
 import { unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
-import { classOf } from "../../observations/allow.ts";
-import { observationRows } from "../../observations/codes/index.ts";
-import { type Classified, observationNotes } from "../../observations/notes.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat, inFreeFolder } from "../../report/reported-run.ts";
+import type { Setting } from "../../report/reporter.ts";
 import { wordsOf } from "../../report/reporter.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { readAnalysis } from "../../report/reporters/summary-schema.ts";
@@ -62,6 +59,7 @@ import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { type InspectFlags, inspectingFlagOf, inspectOptions, needsLinuxServers } from "./inspect/flags.ts";
 import { loadLive, replayLive, usualTries } from "./live.ts";
+import { judgeObservations } from "./observed-run.ts";
 import { withOrigin } from "./origin.ts";
 import { disruptionLines, exceedsLimit, verdictLine, violationLines } from "./output.ts";
 import { compareDigests } from "./recorded-digest.ts";
@@ -223,24 +221,17 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     runOrReproduce(executor, scenario, seed, catalogue, { explains, recorded: earlier });
   return withExecutor(workers, async (executor) => {
     const replayed = await makeRun(executor);
-    const { bare, traced, scenario, seed, changed, isNew, isUnsearched } = replayed;
+    const { traced, scenario, seed, changed, isNew, isUnsearched } = replayed;
     const { logLevel } = flags;
+    const { judged: bare, notes } = judgeObservations(scenario, replayed.bare);
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
     const width = how.width ?? usualWidth;
-    const details = [
-      ...(flags.timeline === true ? [...timeline(traced, scenario, wordsOf(scenario, how)), ""] : []),
-      ...(logLevel === undefined ? [] : [...prettyLog(traced, logLevel, how.paint), ""]),
-    ];
-    for (const line of [...details, ...disruptionLines(alone, how)]) out(line);
+    for (const line of [...detailLines(replayed, flags, how), ...disruptionLines(alone, how)]) out(line);
     const { violation } = bare;
     const isOverLimit = exceedsLimit(alone);
-    const observed = classifiedOf(scenario, bare);
-    const untested = observed.find((one) => one.class === "untested");
-    const isValid = bare.verdict === "valid" && untested === undefined;
-    const passes = isValid && !isOverLimit;
+    const passes = bare.verdict === "valid" && !isOverLimit;
     noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
-    if (untested !== undefined) noteProblem("nothing-checked");
     if (violation !== undefined) for (const line of [...violationLines(alone, violation, how, bare.digest), ""]) out(line);
     const stored = earlier?.digest === bare.digest ? readAnalysis(earlier.failure) : undefined;
     const why = (explains && canAnalyse(scenario, bare) ? await analyse(executor, scenario, flags) : stored) ?? {};
@@ -259,8 +250,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     if (isOld && passes) {
       out(`${paint("yellow", "not reproduced")} (seed ${seed}, digest ${bare.digest}); report ${page}`);
     } else if (violation === undefined) {
-      const judged: Run = untested === undefined ? bare : { ...bare, verdict: "unknown", unknown: untested.text };
-      for (const line of [verdictLine(judged, seed, page, isOverLimit), ...lastLinesOf(traced)]) out(line);
+      for (const line of [verdictLine(bare, seed, page, isOverLimit), ...lastLinesOf(traced)]) out(line);
     } else {
       const isMinimal = scenario.explicit !== undefined || workloadOf(scenario, catalogue).isMinimal?.(traced.plan.operations);
       // `run` has no --mutation.
@@ -269,8 +259,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       if (isNew === true) out(`new file  ${inFolder(how.out, reported.folder, "counterexample.yaml")}`);
     }
     for (const note of scenario.notes ?? []) out(`note: ${note}`);
-    const listed = observed.map((one): Classified => (one === untested ? { ...one, isInReason: true } : one));
-    for (const line of testedLines({ notes: observationNotes(listed, scenario.allow, isValid) })) out(line);
+    for (const line of testedLines({ notes })) out(line);
     if (changed !== undefined) out(`note: ${visible(changed)}`);
     if (traced.digest !== bare.digest && violation?.check !== "determinism") {
       complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");
@@ -299,8 +288,16 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     if (comparison.note !== undefined) out(comparison.note);
     if (!repeats) out(doesNotRepeat);
     if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
-    return statusWithoutViolation(scenario, isOverLimit, isValid && isUnsearched !== true);
+    return statusWithoutViolation(scenario, isOverLimit, bare.verdict === "valid" && isUnsearched !== true);
   });
+}
+
+/** The timeline and the log, if the flags ask for them. */
+function detailLines({ traced, scenario }: SearchedReplay, flags: ReplayFlags, how: Setting): string[] {
+  return [
+    ...(flags.timeline === true ? [...timeline(traced, scenario, wordsOf(scenario, how)), ""] : []),
+    ...(flags.logLevel === undefined ? [] : [...prettyLog(traced, flags.logLevel, how.paint), ""]),
+  ];
 }
 
 function statusWithoutViolation({ expect }: Scenario, isOverLimit: boolean, isValid: boolean): number {
@@ -310,13 +307,4 @@ function statusWithoutViolation({ expect }: Scenario, isOverLimit: boolean, isVa
     return exit.violation;
   }
   return isValid ? exit.asExpected : exit.undecided;
-}
-
-/** One run is not meant to test all that its scenario demands, so few of its observations keep the class `untested`. */
-function classifiedOf(scenario: Scenario, { observations = [], verdict }: Run): Classified[] {
-  const all = verdict === "valid" ? [...observations, ...uncheckedWork(scenario, observations)] : observations;
-  return all.map((one) => {
-    const observed = classOf(one, scenario.allow);
-    return { ...one, class: observed === "untested" && observationRows[one.code].judgesSingleRun !== true ? "gap" : observed };
-  });
 }
