@@ -21,6 +21,8 @@ const env: Record<string, string | undefined> = {
   YARN_GLOBAL_FOLDER: join(folder, "yarn"),
   YARN_ENABLE_TELEMETRY: "0",
   YARN_ENABLE_IMMUTABLE_INSTALLS: "0",
+  // By default Yarn waits a day before it installs a release, so the result would depend on when a dependency was upgraded.
+  YARN_NPM_MINIMAL_AGE_GATE: "0",
 };
 
 /** Returns the output of a command that must succeed. */
