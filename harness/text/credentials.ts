@@ -85,8 +85,9 @@ export function isCredential(name: string, text: string): boolean {
   const kind = kindOfName(name);
   if (kind === undefined || !mayBePassword(text)) return false;
   if (/^\w+:\/\//.test(text)) return /hook/i.test(name);
-  // The setting may also name the route that receives a webhook.
-  if ((kind === "credential" && !/hooks?$/i.test(name)) || looksGenerated(text)) return true;
+  // This setting of a workload lists the routes that receive webhooks. Only a key in a route's path is secret.
+  if (name === "webhooks") return (text.match(/[\w-]{12,}/g) ?? []).some(looksGenerated);
+  if (kind === "credential" || looksGenerated(text)) return true;
   return kind === "key" && text.length >= 12 && !namesKeyOfMap(name);
 }
 
