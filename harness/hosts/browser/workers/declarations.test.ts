@@ -14,6 +14,8 @@ const scopes = ["f", "other"].flatMap((name) => [
   `try { throw 0; } catch (${name}) { BODY }`,
   `try { throw {}; } catch ({ ${name} }) { BODY }`,
   `{ let ${name}; } BODY`,
+  `{ async function ${name}() {} BODY }`,
+  `switch (1) { case 1: BODY function* ${name}() {} }`,
 ]);
 
 it("takes a function in a block for a global variable exactly if V8 does", () => {

@@ -55,6 +55,10 @@ function lexicalNamesOf(node: AnyNode): string[] {
   return node.type === "VariableDeclaration" && node.kind !== "var" ? node.declarations.flatMap(({ id }) => namesIn(id)) : [];
 }
 
+/** In a block, an async function or a generator is like a `let`. */
+const isBlockScoped = (node: AnyNode): node is FunctionDeclaration =>
+  node.type === "FunctionDeclaration" && (node.async || node.generator);
+
 /** `parent`: its block, or the loop in whose head it stands. */
 function toAssignments({ start, end }: VariableDeclaration, parent: AnyNode | undefined, text: string): Edit[] {
   const loop = parent?.type.startsWith("For") === true ? parent : undefined;
@@ -78,7 +82,11 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
   };
   const visitParent = (node: AnyNode, children: readonly AnyNode[], visit: WalkerCallback<undefined>): void => {
     for (const child of children) parents.set(child, node);
-    visitScope(node, children.flatMap(lexicalNamesOf), visit);
+    visitScope(
+      node,
+      children.flatMap((child) => (isBlockScoped(child) ? child.id!.name : lexicalNamesOf(child))),
+      visit,
+    );
   };
   const noteLoop = (node: Loop, _: undefined, visit: WalkerCallback<undefined>): void => {
     const head = node.type === "ForStatement" ? node.init : node.left;
