@@ -26,8 +26,8 @@ type LookUp<Found> = (version: Code, pathname: string) => Found | undefined;
 
 interface Site {
   current: Version;
-  /** Each role has its own `Code`, so a site with several roles has several in each version. */
-  readonly loaded: Readonly<Record<Version, Set<Code>>>;
+  /** For each version, by role: the code that a page has loaded. */
+  readonly loaded: Readonly<Record<Version, Map<string, Code>>>;
 }
 
 function firstIn<Found>(versions: Iterable<Code>, { pathname }: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
@@ -42,25 +42,28 @@ export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
 
-  /** A page at this URL has begun to load. */
-  noteLoad({ origin }: URL, version: Version, code: Code): void {
-    const site = this.sites.getOrInsertComputed(origin, () => ({ current: version, loaded: { old: new Set(), new: new Set() } }));
+  /** A page of this role has begun to load. */
+  noteLoad({ origin }: URL, role: string, version: Version, code: Code): void {
+    const site = this.sites.getOrInsertComputed(origin, () => ({ current: version, loaded: { old: new Map(), new: new Map() } }));
     site.current = version;
-    site.loaded[version].add(code);
+    site.loaded[version].set(role, code);
   }
 
   /** Finds what the site serves at a URL. `own`: the version of the page or the worker that requests it. */
   find<Found>(own: Code, url: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
     const site = this.sites.get(url.origin);
     if (site === undefined) return firstIn([own], url, lookUp);
-    const current = site.loaded[site.current];
-    const isOwnFirst = current.has(own) || current.values().some((version) => isBesideModule(version, url.pathname));
-    return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own]), url, lookUp);
+    const current = [...site.loaded[site.current].values()];
+    const isOwnFirst = current.includes(own) || current.some((version) => isBesideModule(version, url.pathname));
+    // The files of a role that has not loaded the current version yet are known only from the other version.
+    const ofAllRoles = new Map([...site.loaded.old, ...site.loaded.new, ...site.loaded[site.current]]).values();
+    return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own, ...ofAllRoles]), url, lookUp);
   }
 
   /** Like `find`, for a request that the browser makes on behalf of no page. */
   findLatest<Found>(url: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
     const site = this.sites.get(url.origin);
-    return site && firstIn(new Set([...site.loaded[site.current], ...site.loaded.new, ...site.loaded.old]), url, lookUp);
+    const versions = site && [site.loaded[site.current], ...Object.values(site.loaded)].flatMap((codes) => [...codes.values()]);
+    return firstIn(new Set(versions), url, lookUp);
   }
 }

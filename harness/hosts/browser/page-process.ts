@@ -125,7 +125,7 @@ export class PageProcess extends NodeProcess {
     const { load } = this;
     const { slot } = load;
     load.site = program.code();
-    this.run.deployment.noteLoad(load.url, version, load.site);
+    this.run.deployment.noteLoad(load.url, load.machine.ctx.role, version, load.site);
     serveFilesOf(this.app, load.site, this.run.deployment);
     slot.load = load;
     load.profile.isDown = false;

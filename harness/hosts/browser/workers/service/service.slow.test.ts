@@ -110,20 +110,26 @@ test("another role of the origin does not bring the old worker back", async () =
   for (const node of ["tab", "admin"]) expect(lines(node).join(" ")).toMatch(/^(old )+(new ?)+$/);
 });
 
-test("a worker passes on the files of every role of its origin", async () => {
-  const page = `${register} setTimeout(async () => console.log(await (await fetch("/NAME.txt")).text()), 2000);`;
-  const worker = "onactivate = () => clients.claim(); onfetch = (event) => event.respondWith(fetch(event.request));";
-  const app = `import { defineApp } from "seedquake/app";
+test.each(["shop", "admin"])(
+  "a worker passes on the files of every role of its origin, also after %s is upgraded",
+  async (first) => {
+    const page = `${register} setInterval(async () => console.log(await (await fetch("/NAME.txt")).text()), 1500);`;
+    const worker = "onactivate = () => clients.claim(); onfetch = (event) => event.respondWith(fetch(event.request));";
+    const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { shop: { page: "./shop/page.js" }, admin: { page: "./admin/page.js" } }, operate: () => 0 });`;
-  const ofRoles = ["shop", "admin"].flatMap((name) => [
-    [`${name}/package.json`, '{ "type": "module" }'],
-    [`${name}/page.js`, page.replace("NAME", name)],
-    [`${name}/public/sw.js`, worker],
-    [`${name}/public/${name}.txt`, name],
-  ]);
-  const { lines } = await runPage({ page: "", files: { "test.app.js": app, ...Object.fromEntries(ofRoles) } });
-  expect([lines("shop"), lines("admin")]).toEqual([["shop"], ["admin"]]);
-});
+    const ofRoles = ["shop", "admin"].flatMap((name) => [
+      [`${name}/package.json`, '{ "type": "module" }'],
+      [`${name}/page.js`, page.replace("NAME", name)],
+      [`${name}/public/sw.js`, worker],
+      [`${name}/public/${name}.txt`, name],
+    ]);
+    const current = [["package.json", '{ "type": "module" }'], ["test.app.js", app], ...ofRoles];
+    const files = Object.fromEntries([...current, ...current.map(([name, text]) => [`old/${name}`, text])]);
+    const [faults, scenario] = [[{ upgrade: [first], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
+    const { lines } = await runPage({ page: "", files, faults, scenario, forMs: 6_000 });
+    for (const role of ["shop", "admin"]) expect(lines(role).slice(0, 3)).toEqual([role, role, role]);
+  },
+);
 
 test("an update still finds a script that the new version lacks", async () => {
   const page = `${register} const registration = await container.ready;
