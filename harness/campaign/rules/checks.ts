@@ -54,7 +54,7 @@ export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
     if (absent !== undefined)
       return { code: "nothing-checked", reason: `${prefix} for ${absent}, because ${whyAbsent(absent, rows)}` };
     if (!rows.some((row) => hasValue(row, limit)))
-      return { code: "nothing-checked", reason: `${prefix} for any row, because ${whyUnmeasured(rows)}` };
+      return { code: "nothing-checked", reason: `${prefix} for any row, because ${whyUnmeasured(rows, table)}` };
     const [first, ...others] = rows.filter((row) => !hasValue(row, limit) && isRequired(row, totals));
     if (first === undefined) continue;
     const why = first.resumption.kind === "untested" ? first.resumption.reason : "its lost writes could not be counted";
@@ -98,9 +98,11 @@ function isRequired(row: Disruption, { metrics }: CampaignTotals): boolean {
   return row.omission !== "inapplicable" && !isUnavailable;
 }
 
-/** `ofLimit`: the rows that the limit judges. */
-function whyUnmeasured(ofLimit: readonly Disruption[]): string {
-  const rows = ofLimit.filter(({ seed }) => seed !== undefined);
+/** `ofLimit`: the rows of `table` that the limit judges. */
+function whyUnmeasured(ofLimit: readonly Disruption[], table: readonly Disruption[]): string {
+  const wasRun = ({ seed }: Disruption): boolean => seed !== undefined;
+  const rows = ofLimit.filter(wasRun);
+  if (rows.length === 0 && table.some(wasRun)) return "no run has had one of its rows; make more runs, without --bail";
   if (rows.length === 0)
     return `no run had a standard disruption; use the default strategy. They also need ${describeNeeds("disruptions")}`;
   if (rows.every(({ resumption }) => resumption.kind === "untested"))
