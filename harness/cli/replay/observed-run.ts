@@ -19,10 +19,13 @@ function classifiedOf(scenario: Scenario, { observations = [], verdict }: Run): 
 }
 
 /** Returns the run, without a verdict if an observation prevents its pass, and the notes on its observations. */
-export function judgeObservations(scenario: Scenario, run: Run): { readonly judged: Run; readonly notes: string[] } {
+export function judgeObservations<Given extends Run>(
+  scenario: Scenario,
+  run: Given,
+): { readonly judged: Given; readonly notes: string[] } {
   const observations = classifiedOf(scenario, run);
   const reasons = observations.flatMap((one) => (one.class === "untested" ? one.text : []));
-  const judged: Run =
+  const judged: Given =
     reasons.length === 0 ? run : { ...run, verdict: "unknown", unknown: reasons.join("; "), unknownCode: "nothing-checked" };
   return { judged, notes: observationNotes(observations, scenario.allow, judged.verdict === "valid") };
 }

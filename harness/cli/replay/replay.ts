@@ -221,10 +221,10 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     runOrReproduce(executor, scenario, seed, catalogue, { explains, recorded: earlier });
   return withExecutor(workers, async (executor) => {
     const replayed = await makeRun(executor);
-    const { traced, scenario, seed, changed, isNew, isUnsearched } = replayed;
-    const { logLevel } = flags;
+    const { scenario, seed, changed, isNew, isUnsearched } = replayed;
     const { judged: bare, notes } = judgeObservations(scenario, replayed.bare);
-    const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
+    const { judged: traced } = judgeObservations(scenario, replayed.traced);
+    const how = { ...setting(catalogue, flags.out), ...(flags.logLevel && { logLevel: flags.logLevel }) };
     const alone = reportedRun(scenario, traced);
     const width = how.width ?? usualWidth;
     for (const line of [...detailLines(replayed, flags, how), ...disruptionLines(alone, how)]) out(line);

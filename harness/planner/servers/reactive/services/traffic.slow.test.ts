@@ -45,6 +45,7 @@ describe("the result of a service", () => {
     expect(said).toMatch(/not tested: lost writes and background work, because .* not tested: disruptions of mail, because/);
     const replayed = await own.seedquake("replay s.yaml --seed 1");
     expect([replayed.status, replayed.said]).toEqual([3, expect.stringContaining("unknown: worker fell silent")]);
+    expect(own.read("reports/s-1.replay/story.txt")).toContain("worker fell silent");
     expect([...new Set(rows.map(({ service }) => service))]).toEqual(["db", "worker", "web"]);
     expect(rows[0]!.unreached).toMatchObject({ hasOtherTraffic: true });
     expect(notes).toContain("`supports: [failover]`, because each disrupted server");
