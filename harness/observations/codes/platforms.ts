@@ -42,6 +42,6 @@ export const platformCodes = {
   },
   "platform-advice": {
     class: "advice",
-    means: "A compose file or a manifest has a likely mistake, such as a missing restart policy or an unset variable.",
+    means: "A compose file or a manifest has a likely mistake, such as a probe without an effect or an unset variable.",
   },
 } as const satisfies CodeRows;

@@ -25,7 +25,7 @@ import type { Mount } from "../common/spec.ts";
 import { AddressExchange } from "./address-exchange.ts";
 import { type Health, HealthWatch } from "./health.ts";
 import { type HookProgress, longestStopUsOf, OrderlyStop, runHooks } from "./hooks.ts";
-import { platformWarnings } from "./platform-warnings.ts";
+import { platformGaps } from "./platform-gaps.ts";
 import { Replacement } from "./replacement.ts";
 import { restartPolicyOf } from "./restart-policy.ts";
 import { addressPoolOf, isRepeated, type ServiceSpec } from "./spec.ts";
@@ -178,7 +178,7 @@ export class ComposeRun implements ContainerRun {
   /** By now the jobs have finished, and the servers have written their data. */
   onEnd(): void {
     const lasting = [...this.nodes.values()].filter(({ done, startedUs }) => done.size === 0 && startedUs !== undefined);
-    for (const text of platformWarnings(lasting)) recordObservation("platform-advice", text, { times: 0 });
+    for (const text of platformGaps(lasting)) recordObservation("platform-difference", text, { times: 0 });
   }
 
   /** Whether the node is a container that has yet to start for the first time. */

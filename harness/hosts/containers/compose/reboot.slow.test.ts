@@ -12,6 +12,15 @@ const web = (more: object = {}) =>
   server("wget -qO /tmp/index.html db; httpd -h /tmp", { restart: "always", depends_on: ["db"], ...more });
 const ofService = { connect: "http://web/", workload: undefined, faults: ["tolerated"] };
 
+it("names a missing policy below the table of a pass", async () => {
+  describe({ services: { web: web(), db: db({}) } }, { ...ofService, runs: 1 });
+  const { status, said } = await seedquake("run s.yaml --workers 1 --shrink none");
+  expect([status, said]).toEqual([
+    0,
+    expect.stringMatching(/not tested: .*the missing restart policy of db, .* details: --verbose/),
+  ]);
+});
+
 it("leaves a service without a policy down, and passes the same counterexample once that has one", async () => {
   const stack = (restart?: string) => ({ services: { web: web(), db: db({ restart }) } });
   describe(stack(), { ...ofService, supports: ["reboot"], runs: 2 });
@@ -20,7 +29,6 @@ it("leaves a service without a policy down, and passes the same counterexample o
   expect(said).toContain("seed 1 disrupts db, seed 2 disrupts web and the host");
   expect(said).toMatch(/the host reboots +never/);
   expect(said).toContain("db was not started after the reboot of its host, because it has no `restart` policy");
-  expect(said).toContain("note: db has no restart policy, although web has one");
 
   write("compose.yaml", JSON.stringify({ name: "test", ...stack("unless-stopped") }));
   expect(read("reports/s-2/counterexample.yaml")).toContain("reboot:");
@@ -83,5 +91,5 @@ it("counts an exit that a policy follows with a restart, and warns of data in an
   expect(status, said).toBe(0);
   expect(said).toMatch(/unplanned exit: web exited with code 7 and was restarted by its policy/);
   expect(said.match(/data in the anonymous volume \S+/g)).toEqual(["data in the anonymous volume /tmp,"]);
-  expect(said).not.toContain("no restart policy");
+  expect(said).not.toContain("missing restart policy");
 });
