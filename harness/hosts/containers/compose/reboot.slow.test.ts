@@ -13,7 +13,7 @@ const web = (more: object = {}) =>
 const ofService = { connect: "http://web/", workload: undefined, faults: ["tolerated"] };
 
 it("names a missing policy below the table of a pass", async () => {
-  describe({ services: { web: web(), db: db({}) } }, { ...ofService, runs: 1 });
+  describe({ services: { web: web(), db: db({}) } }, { ...ofService, supports: ["persistence"], runs: 1 });
   const { status, said } = await seedquake("run s.yaml --workers 1 --shrink none");
   expect([status, said]).toEqual([
     0,
