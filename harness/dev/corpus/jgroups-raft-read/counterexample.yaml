@@ -1,4 +1,4 @@
-# records-kept is violated: lost: c1 added 18 and was acknowledged, but c3's "read -> [2,5,7,12,13,16]" lacks it (the clients were connected to raft1, raft3).
+# records-kept is violated: lost: c1 added 18 and was acknowledged, but c2's "read -> [2,5,7,12,13,16]" lacks it (the clients were connected to raft1, raft3).
 format: 12
 edition: 15
 violated: records-kept

@@ -1,4 +1,4 @@
-# liveness is violated: c1 (asking: append 26000001), c2 (asking: append 28000002), c3 (asking: append 26000003) were not answered within 20s after everything had healed at 12.6s, except with errors; the last error was: error java.util.concurrent.TimeoutException
+# liveness is violated: c1 (asking: append 56000001), c2 (asking: append 57000002), c3 (asking: append 57000003) were not answered within 20s after everything had healed at 12.6s, except with errors; the last error was: error java.util.concurrent.TimeoutException
 format: 12
 edition: 15
 violated: liveness

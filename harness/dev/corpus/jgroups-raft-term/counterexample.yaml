@@ -1,4 +1,4 @@
-# liveness is violated: c1 (asking: append 61000001), c2 (asking: append 60000002), c3 (asking: append 59000003) were not answered within 20s after everything had healed at 33.6s, except with errors; the last error was: error java.util.concurrent.ExecutionException: java.lang.IllegalStateException: I'm not the leader (local_addr=raft2, leader=null)
+# liveness is violated: c1 (asking: append 60000001), c2 (asking: append 59000002), c3 (asking: append 61000003) were not answered within 20s after everything had healed at 33.6s, except with errors; the last error was: error java.util.concurrent.ExecutionException: java.lang.IllegalStateException: I'm not the leader (local_addr=raft1, leader=null)
 format: 12
 edition: 15
 violated: liveness

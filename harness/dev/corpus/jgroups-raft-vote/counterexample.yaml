@@ -1,4 +1,4 @@
-# starts is violated: raft2 does not serve again: 2m after the faults have ended, it still does not listen on port 7000, as it does without faults; its process listens on 7800, and last printed:   at Records.main(Records.java:72)
+# starts is violated: raft3 does not serve again: 2m after the faults have ended, it still does not listen on port 7000, as it does without faults; its process listens on 7800, and last printed:   at Records.main(Records.java:72)
 format: 12
 edition: 15
 violated: starts
