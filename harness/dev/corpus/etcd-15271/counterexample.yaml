@@ -1,10 +1,10 @@
-# watches is violated: before-start: The watch c9's "watch #1 from revision 61 -> ok" got revision 51 in c9's "poll #1 -> 51, 52, 53, ..., 89, 90, 91", although it started at 61.
+# watches is violated: before-start: The watch c9's "watch #1 from revision 61 -> ok" got revision 52 in c9's "poll #1 -> 52, 53, 54, ..., 89, 90, 91", although it started at 61.
 format: 12
 edition: 15
 violated: watches
 description: a watch on a member that is behind starts at a revision that is later than the snapshot which that member then gets
 app: "./small-segments.app.ts"
-program-hash: "sha256:6abe1df6299e2e14"
+program-hash: "sha256:4c8ee410952b6a52"
 nodes: [etcd1, etcd2, etcd3]
 clients: { names: [c1, c2, c3, c4, c5, c6, c7, c8, c9, c10, c11, c12, c13, c14, c15], target: sticky, try: 500ms, timeout: 500ms, retry: false }
 workload:
@@ -14,10 +14,10 @@ start: warm
 settle: 20s
 check: [watches, invariants]
 expect: valid
-seed: 1
+seed: 5
 ending: requests-first
 watch: long
-heal: 9s
+heal: 9.079644s
 faults:
   - { name: partition-1, partition: [[etcd3], [etcd1, etcd2]], at: 1.5s, for: 1.5s }
   - { name: slow-link-1, slow-link: [etcd1 -> etcd3, etcd2 -> etcd3], extra: 300ms, at: 2.9s, for: 4s }
