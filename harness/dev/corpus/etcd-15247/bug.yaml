@@ -1,5 +1,5 @@
 # A stalled leader goes on managing leases beside its successor, so the one that gets no renewals revokes them.
-# In the report that is the stalled leader; in the counterexample it is the successor.
+# In the report and in the counterexample that is the stalled leader, but it can also be the successor.
 title: a lease that was renewed ends after the leader's sync has stalled
 system: etcd-lock
 origin: published
@@ -15,8 +15,10 @@ aimed:
   # Nobody releases the lock, and the leader's sync outlasts an election and a lease.
   app: ./lock.app.ts
   workload: { lease: { operations: 120, within: 6s, lease: 1s, mix: { acquire: 1, extend: 4, holder: 1 } } }
+  # The stalled leader also renews leases that have ended, and `linearizable` would often report that first.
+  check: [lease-lasts]
   strategy: random
   faults: [{ slow-sync: likely-leader, at: 1s, for: 1s, extra: 3500ms }]
-  runs: 3
+  runs: 15
 symptom: '^lease-lasts'
 story: ['slow-sync', 'became leader']
