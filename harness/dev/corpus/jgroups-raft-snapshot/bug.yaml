@@ -14,6 +14,8 @@ aimed:
   workload: { records: { operations: 60, within: 1s } }
   faults:
     - { kill: any, before: { step: "raft: write state_snapshot.raft after create state_snapshot.raft" }, for: 100ms }
+  # The reads of `ready` fill the log, so some boots already take the first snapshot. With `start`, each seed has its own boot.
+  start: warm
   runs: 20
 symptom: '^starts'
 evidence: 'ByteArrayDataInputStream\.readInt'
