@@ -1,10 +1,11 @@
-# liveness is violated: c1 (asking: append 151000001), c2 (asking: append 153000002), c3 (asking: append 153000003) were not answered within 1m after everything had healed at 46.83s, except with errors; the last error was: error 0 of nats1: nats: no response from stream
+# liveness is violated: c1 (asking: append 146000001), c2 (asking: append 146000002), c3 (asking: append 146000003) were not answered within 1m after everything had healed at 305.536294s, except with errors; the last error was: error 0 of nats1: nats: no response from stream
 format: 12
 edition: 15
 violated: liveness
+found-in: { file: nats-4410-general.yaml }
 description: "JetStream keeps every acknowledged message if it syncs each one, and loses them in a power cut by default"
 app: "./nats.app.ts"
-program-hash: "sha256:4386105a70e46175"
+program-hash: "sha256:e723adaeada82c31"
 env: { SYNC_INTERVAL: always }
 nodes: [nats1, nats2, nats3]
 clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
@@ -15,114 +16,243 @@ start: warm
 settle: 1m
 check: [records-kept, invariants]
 expect: valid
-seed: 8
-ending: quiet-first
-watch: short
-heal: 46.83s
+seed: 3
+ending: requests-first
+watch: long
+heal: 305.536294s
 faults:
-  - { name: tolerated-kill.1, kill: nats2, between: handlers, at: 9.881234s, for: 13.460666s }
-  - { name: tolerated-kill.3, kill: nats3, between: handlers, at: 23.3419s, for: 168.25ms }
-  - { name: tolerated-power-cut-mid-send.2, power-cut: nats1, between: handlers, at: 23.3419s, for: 15.602893s }
-  - { name: tolerated-one-way-partition.4, partition: [[nats3], [nats1, nats2, c1, c2, c3]], direction: in, at: 38.944793s, for: 17.110249s }
-  - { name: tolerated-power-cut-mid-write.5, power-cut: nats2, clients: reset, between: handlers, at: 38.944793s, for: 524.747ms }
+  - { name: tolerated-isolation.1, partition: [nats1 -> nats2, nats1 -> nats3, nats2 -> nats1, nats3 -> nats1], at: 14.170928s, for: 5.589602s }
+  - { name: tolerated-disconnect.2, disconnect: ["nats1 <-> nats2", "nats1 <-> nats3"], heard: both, at: 19.760531s }
+  - { name: tolerated-kill.3, kill: nats2, between: handlers, at: 19.760532s, for: 1us }
+  - { name: tolerated-kill.4, kill: nats3, between: handlers, at: 19.760534s, for: 36.943ms }
+  - { name: tolerated-isolation.5, partition: [nats2 -> nats1, nats2 -> nats3], at: 19.797478s, for: 521.193ms }
+  - { name: tolerated-disconnect.6, disconnect: ["nats2 <-> nats1", "nats2 <-> nats3"], heard: both, at: 20.318672s }
+  - { name: tolerated-power-cut.7, power-cut: nats1, clients: reset, between: handlers, at: 20.318673s, for: 3us }
+  - { name: tolerated-power-cut.8, power-cut: nats2, clients: reset, between: handlers, at: 20.318674s, for: 3us }
+  - { name: tolerated-power-cut.9, power-cut: nats3, clients: reset, between: handlers, at: 20.318675s, for: 3us }
+  - { name: tolerated-slow-sync.10, slow-sync: nats3, extra: 38.316289s, at: 69.470679s, for: 38.316354s }
+  - { name: tolerated-isolation.11, partition: [nats1 -> nats2, nats1 -> nats3], at: 124.171043s, for: 49.152001s }
+  - { name: tolerated-power-cut.12, power-cut: nats3, clients: reset, between: handlers, at: 173.323045s, for: 1us }
+  - { name: tolerated-isolation.13, partition: [nats2 -> nats1, nats3 -> nats1], at: 173.323047s, for: 13.279552s }
+  - { name: tolerated-kill.14, kill: nats2, between: handlers, at: 173.325867s, for: 13.276734s }
+  - { name: tolerated-disconnect.15, disconnect: ["nats1 <-> nats2", "nats1 <-> nats3"], heard: both, at: 186.6026s }
+  - { name: tolerated-power-cut.16, power-cut: nats2, clients: reset, between: handlers, at: 186.602602s, for: 1us }
+  - { name: tolerated-late-messages.17, hold: [nats1 -> nats2, nats1 -> nats3, nats2 -> nats1, nats2 -> nats3, nats3 -> nats1, nats3 -> nats2], at: 186.602604s, for: 5.002ms }
+  - { name: tolerated-isolation.18, partition: [nats3 -> nats1, nats3 -> nats2], at: 186.607607s, for: 8.665302s }
+  - { name: tolerated-disconnect.19, disconnect: ["nats3 <-> nats1", "nats3 <-> nats2"], heard: both, at: 195.27291s }
+  - { name: tolerated-power-cut.20, power-cut: nats2, clients: reset, between: handlers, at: 195.272911s, for: 1us }
+  - { name: tolerated-late-messages.21, hold: [nats1 -> nats2, nats1 -> nats3, nats2 -> nats1, nats2 -> nats3, nats3 -> nats1, nats3 -> nats2], at: 195.272913s, for: 5.001ms }
+  - { name: tolerated-slow-sync.22, slow-sync: nats1, extra: 44.722327s, at: 244.429915s, for: 44.72237s }
 plan:
-  - { id: o1, client: c1, at: 6.991775s, f: read }
-  - { id: o2, client: c2, at: 7.518126s, f: read }
-  - { id: o3, client: c1, at: 7.700093s, f: read }
-  - { id: o4, client: c3, at: 7.893851s, f: append, value: 4 }
-  - { id: o5, client: c2, at: 8.235441s, f: append, value: 5 }
-  - { id: o6, client: c2, at: 8.492461s, f: append, value: 6 }
-  - { id: o7, client: c2, at: 8.516676s, f: read }
-  - { id: o8, client: c1, at: 10.148691s, f: append, value: 8 }
-  - { id: o9, client: c3, at: 10.150273s, f: read }
-  - { id: o10, client: c2, at: 10.526722s, f: append, value: 10 }
-  - { id: o11, client: c3, at: 10.529717s, f: read }
-  - { id: o12, client: c2, at: 10.741809s, f: append, value: 12 }
-  - { id: o13, client: c3, at: 11.245345s, f: read }
-  - { id: o14, client: c1, at: 11.969351s, f: read }
-  - { id: o15, client: c3, at: 12.232163s, f: append, value: 15 }
-  - { id: o16, client: c1, at: 13.337961s, f: append, value: 16 }
-  - { id: o17, client: c1, at: 14.21763s, f: append, value: 17 }
-  - { id: o18, client: c2, at: 15.566033s, f: append, value: 18 }
-  - { id: o19, client: c3, at: 16.079218s, f: append, value: 19 }
-  - { id: o20, client: c3, at: 18.462159s, f: read }
-  - { id: o21, client: c3, at: 18.97146s, f: read }
-  - { id: o22, client: c1, at: 19.009004s, f: append, value: 22 }
-  - { id: o23, client: c1, at: 19.631164s, f: append, value: 23 }
-  - { id: o24, client: c1, at: 19.889737s, f: read }
-  - { id: o25, client: c3, at: 19.915034s, f: append, value: 25 }
-  - { id: o26, client: c1, at: 20.044646s, f: append, value: 26 }
-  - { id: o27, client: c1, at: 20.551963s, f: append, value: 27 }
-  - { id: o28, client: c3, at: 20.80926s, f: append, value: 28 }
-  - { id: o29, client: c3, at: 20.845927s, f: read }
-  - { id: o30, client: c2, at: 20.966796s, f: read }
-  - { id: o31, client: c3, at: 21.352484s, f: append, value: 31 }
-  - { id: o32, client: c3, at: 22.192154s, f: read }
-  - { id: o33, client: c3, at: 22.759693s, f: read }
-  - { id: o34, client: c3, at: 23.396934s, f: read }
-  - { id: o35, client: c3, at: 23.457154s, f: append, value: 35 }
-  - { id: o36, client: c1, at: 24.105219s, f: append, value: 36 }
-  - { id: o37, client: c1, at: 24.297048s, f: read }
-  - { id: o38, client: c1, at: 24.326221s, f: read }
-  - { id: o39, client: c1, at: 24.816894s, f: append, value: 39 }
-  - { id: o40, client: c3, at: 25.442734s, f: read }
-  - { id: o41, client: c1, at: 26.445004s, f: read }
-  - { id: o42, client: c1, at: 26.709823s, f: read }
-  - { id: o43, client: c1, at: 26.903716s, f: read }
-  - { id: o44, client: c1, at: 28.570079s, f: read }
-  - { id: o45, client: c2, at: 28.974298s, f: append, value: 45 }
-  - { id: o46, client: c3, at: 29.518017s, f: read }
-  - { id: o47, client: c3, at: 29.64881s, f: append, value: 47 }
-  - { id: o48, client: c2, at: 30.081155s, f: append, value: 48 }
-  - { id: o49, client: c2, at: 30.735946s, f: append, value: 49 }
-  - { id: o50, client: c2, at: 31.429928s, f: append, value: 50 }
-  - { id: o51, client: c1, at: 31.67967s, f: read }
-  - { id: o52, client: c3, at: 31.838674s, f: read }
-  - { id: o53, client: c2, at: 31.89975s, f: append, value: 53 }
-  - { id: o54, client: c3, at: 32.127681s, f: append, value: 54 }
-  - { id: o55, client: c1, at: 32.651691s, f: append, value: 55 }
-  - { id: o56, client: c3, at: 32.669975s, f: append, value: 56 }
-  - { id: o57, client: c3, at: 32.881685s, f: append, value: 57 }
-  - { id: o58, client: c2, at: 33.957901s, f: read }
-  - { id: o59, client: c3, at: 34.008839s, f: append, value: 59 }
-  - { id: o60, client: c2, at: 34.208168s, f: read }
-  - { id: o61, client: c3, at: 34.731026s, f: read }
-  - { id: o62, client: c1, at: 34.787929s, f: append, value: 62 }
-  - { id: o63, client: c3, at: 35.363839s, f: read }
-  - { id: o64, client: c3, at: 35.451919s, f: read }
-  - { id: o65, client: c1, at: 35.581403s, f: append, value: 65 }
-  - { id: o66, client: c3, at: 35.861305s, f: append, value: 66 }
-  - { id: o67, client: c2, at: 36.012675s, f: append, value: 67 }
-  - { id: o68, client: c1, at: 36.735158s, f: append, value: 68 }
-  - { id: o69, client: c3, at: 36.93678s, f: read }
-  - { id: o70, client: c2, at: 37.075433s, f: read }
-  - { id: o71, client: c3, at: 37.190365s, f: append, value: 71 }
-  - { id: o72, client: c3, at: 37.890966s, f: append, value: 72 }
-  - { id: o73, client: c2, at: 38.711248s, f: append, value: 73 }
-  - { id: o74, client: c1, at: 39.374902s, f: append, value: 74 }
-  - { id: o75, client: c3, at: 39.781109s, f: append, value: 75 }
-  - { id: o76, client: c3, at: 39.839423s, f: read }
-  - { id: o77, client: c1, at: 39.933666s, f: read }
-  - { id: o78, client: c2, at: 39.961282s, f: read }
-  - { id: o79, client: c3, at: 40.454422s, f: append, value: 79 }
-  - { id: o80, client: c3, at: 40.874811s, f: append, value: 80 }
-  - { id: o81, client: c2, at: 41.31513s, f: append, value: 81 }
-  - { id: o82, client: c3, at: 41.325358s, f: read }
-  - { id: o83, client: c2, at: 41.407535s, f: append, value: 83 }
-  - { id: o84, client: c1, at: 42.226199s, f: read }
-  - { id: o85, client: c2, at: 42.267273s, f: read }
-  - { id: o86, client: c1, at: 42.673197s, f: append, value: 86 }
-  - { id: o87, client: c2, at: 42.780238s, f: read }
-  - { id: o88, client: c3, at: 42.911059s, f: append, value: 88 }
-  - { id: o89, client: c2, at: 43.9309s, f: read }
-  - { id: o90, client: c2, at: 44.593879s, f: append, value: 90 }
-  - { id: o91, client: c1, at: 44.611918s, f: append, value: 91 }
-  - { id: o92, client: c2, at: 45.040226s, f: append, value: 92 }
-  - { id: o93, client: c1, at: 45.123494s, f: read }
-  - { id: o94, client: c2, at: 45.412193s, f: append, value: 94 }
-  - { id: o95, client: c3, at: 45.46653s, f: read }
-  - { id: o96, client: c1, at: 45.879246s, f: read }
-  - { id: o97, client: c2, at: 45.986186s, f: read }
-  - { id: o98, client: c3, at: 46.234638s, f: append, value: 98 }
-  - { id: o99, client: c2, at: 46.625274s, f: append, value: 99 }
-  - { id: o100, client: c1, at: 46.778582s, f: read }
+  - { id: o5, client: c1, at: 5.774001s, via: nats3, f: append, value: 5 }
+  - { id: o10, client: c2, at: 5.787893s, via: nats1, f: append, value: 10 }
+  - { id: o4, client: c3, at: 5.787894s, via: nats1, f: append, value: 4 }
+  - { id: o7, client: c1, at: 5.787895s, via: nats1, f: append, value: 7 }
+  - { id: o19, client: c1, at: 5.797541s, via: nats1, f: append, value: 19 }
+  - { id: o11, client: c2, at: 5.814763s, via: nats1, f: append, value: 11 }
+  - { id: o12, client: c3, at: 5.814764s, via: nats1, f: append, value: 12 }
+  - { id: o23, client: c1, at: 5.814765s, via: nats1, f: append, value: 23 }
+  - { id: o26, client: c1, at: 5.824046s, via: nats1, f: append, value: 26 }
+  - { id: o16, client: c2, at: 5.839493s, via: nats1, f: append, value: 16 }
+  - { id: o15, client: c3, at: 5.839494s, via: nats1, f: append, value: 15 }
+  - { id: o29, client: c1, at: 5.839495s, via: nats1, f: append, value: 29 }
+  - { id: o30, client: c3, at: 5.856193s, via: nats1, f: append, value: 30 }
+  - { id: o43, client: c1, at: 5.856194s, via: nats1, f: append, value: 43 }
+  - { id: o17, client: c2, at: 5.868319s, via: nats1, f: append, value: 17 }
+  - { id: o52, client: c1, at: 5.86832s, via: nats1, f: append, value: 52 }
+  - { id: o33, client: c3, at: 5.882071s, via: nats1, f: append, value: 33 }
+  - { id: o62, client: c1, at: 5.882072s, via: nats1, f: append, value: 62 }
+  - { id: o25, client: c2, at: 5.895645s, via: nats1, f: append, value: 25 }
+  - { id: o63, client: c1, at: 5.895646s, via: nats1, f: append, value: 63 }
+  - { id: o39, client: c3, at: 5.907973s, via: nats1, f: append, value: 39 }
+  - { id: o64, client: c1, at: 5.907974s, via: nats1, f: append, value: 64 }
+  - { id: o32, client: c2, at: 5.919173s, via: nats1, f: append, value: 32 }
+  - { id: o65, client: c1, at: 5.919174s, via: nats1, f: append, value: 65 }
+  - { id: o40, client: c3, at: 5.935012s, via: nats1, f: append, value: 40 }
+  - { id: o69, client: c1, at: 5.935013s, via: nats1, f: append, value: 69 }
+  - { id: o36, client: c2, at: 5.950302s, via: nats1, f: append, value: 36 }
+  - { id: o79, client: c1, at: 5.950303s, via: nats1, f: append, value: 79 }
+  - { id: o47, client: c3, at: 5.965355s, via: nats1, f: append, value: 47 }
+  - { id: o81, client: c1, at: 5.965356s, via: nats1, f: append, value: 81 }
+  - { id: o37, client: c2, at: 14.170929s, via: nats1, f: append, value: 37 }
+  - { id: o50, client: c3, at: 14.280011s, via: nats3, f: append, value: 50 }
+  - { id: o38, client: c2, at: 14.772998s, via: nats3, f: append, value: 38 }
+  - { id: o68, client: c3, at: 14.832999s, via: nats3, f: append, value: 68 }
+  - { id: o42, client: c2, at: 16.012998s, via: nats3, f: append, value: 42 }
+  - { id: o70, client: c3, at: 19.698244s, via: nats2, f: append, value: 70 }
+  - { id: o56, client: c2, at: 19.703209s, via: nats2, f: append, value: 56 }
+  - { id: o1, client: c1, at: 19.718523s, via: nats1, f: read }
+  - { id: o13, client: c2, at: 19.718524s, via: nats2, f: read }
+  - { id: o14, client: c2, at: 19.760535s, via: nats1, f: read }
+  - { id: o71, client: c3, at: 19.797479s, via: nats3, f: append, value: 71 }
+  - { id: o2, client: c3, at: 19.873014s, via: nats3, f: read }
+  - { id: o72, client: c3, at: 19.988862s, via: nats3, f: append, value: 72 }
+  - { id: o45, client: c2, at: 20.318669s, via: nats2, f: read }
+  - { id: o91, client: c1, at: 20.31867s, via: nats3, f: append, value: 91 }
+  - { id: o73, client: c3, at: 20.318679s, via: nats3, f: append, value: 73 }
+  - { id: o84, client: c2, at: 24.41468s, via: nats1, f: append, value: 84 }
+  - { id: o94, client: c1, at: 24.550441s, via: nats2, f: append, value: 94 }
+  - { id: o8, client: c3, at: 24.627899s, via: nats1, f: read }
+  - { id: o103, client: c2, at: 24.803833s, via: nats3, f: append, value: 103 }
+  - { id: o98, client: c1, at: 28.633846s, via: nats1, f: append, value: 98 }
+  - { id: o93, client: c3, at: 28.899834s, via: nats1, f: append, value: 93 }
+  - { id: o113, client: c2, at: 32.995835s, via: nats1, f: append, value: 113 }
+  - { id: o102, client: c1, at: 34.634166s, via: nats2, f: append, value: 102 }
+  - { id: o99, client: c3, at: 36.488688s, via: nats2, f: append, value: 99 }
+  - { id: o124, client: c2, at: 36.6301s, via: nats3, f: append, value: 124 }
+  - { id: o115, client: c1, at: 40.470101s, via: nats2, f: append, value: 115 }
+  - { id: o105, client: c3, at: 44.566102s, via: nats1, f: append, value: 105 }
+  - { id: o46, client: c2, at: 44.6301s, via: nats3, f: read }
+  - { id: o3, client: c1, at: 44.632972s, via: nats1, f: read }
+  - { id: o106, client: c3, at: 48.662103s, via: nats1, f: append, value: 106 }
+  - { id: o125, client: c2, at: 50.6301s, via: nats3, f: append, value: 125 }
+  - { id: o121, client: c1, at: 52.758104s, via: nats1, f: append, value: 121 }
+  - { id: o111, client: c3, at: 54.568693s, via: nats2, f: append, value: 111 }
+  - { id: o129, client: c2, at: 56.6301s, via: nats3, f: append, value: 129 }
+  - { id: o127, client: c1, at: 56.854105s, via: nats3, f: append, value: 127 }
+  - { id: o112, client: c3, at: 60.950106s, via: nats1, f: append, value: 112 }
+  - { id: o134, client: c2, at: 65.046107s, via: nats1, f: append, value: 134 }
+  - { id: o137, client: c1, at: 65.319733s, via: nats2, f: append, value: 137 }
+  - { id: o117, client: c3, at: 69.142108s, via: nats2, f: append, value: 117 }
+  - { id: o135, client: c2, at: 69.47068s, via: nats3, f: append, value: 135 }
+  - { id: o145, client: c1, at: 69.470681s, via: nats2, f: append, value: 145 }
+  - { id: o118, client: c3, at: 70.668067s, via: nats1, f: append, value: 118 }
+  - { id: o61, client: c2, at: 71.865453s, via: nats2, f: read }
+  - { id: o6, client: c1, at: 73.062839s, via: nats2, f: read }
+  - { id: o119, client: c3, at: 74.260225s, via: nats3, f: append, value: 119 }
+  - { id: o66, client: c2, at: 75.457611s, via: nats3, f: read }
+  - { id: o150, client: c1, at: 76.654997s, via: nats3, f: append, value: 150 }
+  - { id: o126, client: c3, at: 77.852383s, via: nats1, f: append, value: 126 }
+  - { id: o77, client: c2, at: 79.049769s, via: nats3, f: read }
+  - { id: o152, client: c1, at: 80.247155s, via: nats2, f: append, value: 152 }
+  - { id: o128, client: c3, at: 81.444541s, via: nats2, f: append, value: 128 }
+  - { id: o82, client: c2, at: 82.641927s, via: nats3, f: read }
+  - { id: o9, client: c1, at: 83.839313s, via: nats2, f: read }
+  - { id: o139, client: c3, at: 85.036699s, via: nats2, f: append, value: 139 }
+  - { id: o146, client: c2, at: 86.234085s, via: nats2, f: append, value: 146 }
+  - { id: o18, client: c1, at: 87.431471s, via: nats1, f: read }
+  - { id: o141, client: c3, at: 88.628857s, via: nats1, f: append, value: 141 }
+  - { id: o148, client: c2, at: 89.826243s, via: nats1, f: append, value: 148 }
+  - { id: o158, client: c1, at: 91.023629s, via: nats1, f: append, value: 158 }
+  - { id: o171, client: c3, at: 92.221015s, via: nats3, f: append, value: 171 }
+  - { id: o154, client: c2, at: 93.418401s, via: nats3, f: append, value: 154 }
+  - { id: o164, client: c1, at: 94.615787s, via: nats2, f: append, value: 164 }
+  - { id: o177, client: c3, at: 95.813173s, via: nats2, f: append, value: 177 }
+  - { id: o162, client: c2, at: 97.010559s, via: nats3, f: append, value: 162 }
+  - { id: o20, client: c1, at: 98.207945s, via: nats1, f: read }
+  - { id: o21, client: c3, at: 99.405331s, via: nats2, f: read }
+  - { id: o167, client: c2, at: 100.602717s, via: nats2, f: append, value: 167 }
+  - { id: o27, client: c1, at: 101.800103s, via: nats2, f: read }
+  - { id: o185, client: c3, at: 102.997489s, via: nats2, f: append, value: 185 }
+  - { id: o83, client: c2, at: 104.194875s, via: nats1, f: read }
+  - { id: o170, client: c1, at: 105.392261s, via: nats1, f: append, value: 170 }
+  - { id: o197, client: c3, at: 106.589647s, via: nats1, f: append, value: 197 }
+  - { id: o86, client: c2, at: 107.787034s, via: nats3, f: read }
+  - { id: o178, client: c1, at: 107.787035s, via: nats1, f: append, value: 178 }
+  - { id: o198, client: c3, at: 109.835036s, via: nats1, f: append, value: 198 }
+  - { id: o87, client: c2, at: 111.883037s, via: nats2, f: read }
+  - { id: o179, client: c1, at: 113.931038s, via: nats1, f: append, value: 179 }
+  - { id: o205, client: c3, at: 115.979039s, via: nats1, f: append, value: 205 }
+  - { id: o89, client: c2, at: 118.02704s, via: nats3, f: read }
+  - { id: o35, client: c1, at: 120.075041s, via: nats3, f: read }
+  - { id: o212, client: c3, at: 122.123042s, via: nats1, f: append, value: 212 }
+  - { id: o172, client: c2, at: 134.568709s, via: nats3, f: append, value: 172 }
+  - { id: o238, client: c3, at: 134.598708s, via: nats3, f: append, value: 238 }
+  - { id: o90, client: c2, at: 134.631968s, via: nats2, f: read }
+  - { id: o241, client: c3, at: 134.6901s, via: nats2, f: append, value: 241 }
+  - { id: o173, client: c2, at: 135.634233s, via: nats2, f: append, value: 173 }
+  - { id: o242, client: c3, at: 135.7501s, via: nats3, f: append, value: 242 }
+  - { id: o175, client: c2, at: 139.846101s, via: nats2, f: append, value: 175 }
+  - { id: o243, client: c3, at: 140.320761s, via: nats3, f: append, value: 243 }
+  - { id: o181, client: c2, at: 140.800762s, via: nats3, f: append, value: 181 }
+  - { id: o245, client: c3, at: 144.896763s, via: nats2, f: append, value: 245 }
+  - { id: o183, client: c2, at: 148.992764s, via: nats2, f: append, value: 183 }
+  - { id: o263, client: c3, at: 153.088765s, via: nats2, f: append, value: 263 }
+  - { id: o100, client: c2, at: 154.568713s, via: nats3, f: read }
+  - { id: o266, client: c3, at: 154.6301s, via: nats3, f: append, value: 266 }
+  - { id: o186, client: c2, at: 157.184766s, via: nats2, f: append, value: 186 }
+  - { id: o268, client: c3, at: 161.280767s, via: nats2, f: append, value: 268 }
+  - { id: o187, client: c2, at: 165.376768s, via: nats2, f: append, value: 187 }
+  - { id: o286, client: c3, at: 169.472769s, via: nats3, f: append, value: 286 }
+  - { id: o191, client: c2, at: 171.441997s, via: nats3, f: append, value: 191 }
+  - { id: o288, client: c3, at: 171.492461s, via: nats3, f: append, value: 288 }
+  - { id: o107, client: c2, at: 171.504099s, via: nats2, f: read }
+  - { id: o108, client: c2, at: 186.607605s, via: nats2, f: read }
+  - { id: o41, client: c1, at: 186.607608s, via: nats2, f: read }
+  - { id: o180, client: c1, at: 186.671045s, via: nats1, f: append, value: 180 }
+  - { id: o192, client: c2, at: 186.727587s, via: nats1, f: append, value: 192 }
+  - { id: o184, client: c1, at: 186.734039s, via: nats1, f: append, value: 184 }
+  - { id: o193, client: c2, at: 186.791806s, via: nats2, f: append, value: 193 }
+  - { id: o194, client: c1, at: 186.819893s, via: nats1, f: append, value: 194 }
+  - { id: o195, client: c2, at: 187.059894s, via: nats1, f: append, value: 195 }
+  - { id: o54, client: c1, at: 191.102608s, via: nats2, f: read }
+  - { id: o203, client: c2, at: 191.155895s, via: nats2, f: append, value: 203 }
+  - { id: o202, client: c1, at: 195.251896s, via: nats2, f: append, value: 202 }
+  - { id: o120, client: c2, at: 195.272908s, via: nats1, f: read }
+  - { id: o293, client: c3, at: 195.277915s, via: nats3, f: append, value: 293 }
+  - { id: o204, client: c1, at: 195.285752s, via: nats1, f: append, value: 204 }
+  - { id: o207, client: c2, at: 195.339272s, via: nats2, f: append, value: 207 }
+  - { id: o309, client: c3, at: 199.435273s, via: nats2, f: append, value: 309 }
+  - { id: o209, client: c1, at: 199.625156s, via: nats1, f: append, value: 209 }
+  - { id: o208, client: c2, at: 199.864076s, via: nats2, f: append, value: 208 }
+  - { id: o22, client: c3, at: 203.320683s, via: nats1, f: read }
+  - { id: o219, client: c1, at: 203.800684s, via: nats2, f: append, value: 219 }
+  - { id: o136, client: c2, at: 207.786713s, via: nats1, f: read }
+  - { id: o310, client: c3, at: 207.896685s, via: nats2, f: append, value: 310 }
+  - { id: o220, client: c1, at: 211.992686s, via: nats1, f: append, value: 220 }
+  - { id: o215, client: c2, at: 216.088687s, via: nats3, f: append, value: 215 }
+  - { id: o323, client: c3, at: 216.525551s, via: nats1, f: append, value: 323 }
+  - { id: o233, client: c1, at: 216.784284s, via: nats2, f: append, value: 233 }
+  - { id: o216, client: c2, at: 220.184688s, via: nats1, f: append, value: 216 }
+  - { id: o347, client: c3, at: 220.522925s, via: nats2, f: append, value: 347 }
+  - { id: o236, client: c1, at: 224.280689s, via: nats2, f: append, value: 236 }
+  - { id: o217, client: c2, at: 225.789002s, via: nats1, f: append, value: 217 }
+  - { id: o349, client: c3, at: 228.37669s, via: nats2, f: append, value: 349 }
+  - { id: o246, client: c1, at: 230.788502s, via: nats3, f: append, value: 246 }
+  - { id: o157, client: c2, at: 231.784284s, via: nats2, f: read }
+  - { id: o24, client: c3, at: 232.472691s, via: nats2, f: read }
+  - { id: o252, client: c1, at: 236.525555s, via: nats1, f: append, value: 252 }
+  - { id: o223, client: c2, at: 236.568692s, via: nats3, f: append, value: 223 }
+  - { id: o28, client: c3, at: 240.664693s, via: nats2, f: read }
+  - { id: o254, client: c1, at: 244.429916s, via: nats1, f: append, value: 254 }
+  - { id: o226, client: c2, at: 244.429917s, via: nats3, f: append, value: 226 }
+  - { id: o31, client: c3, at: 245.827491s, via: nats2, f: read }
+  - { id: o262, client: c1, at: 247.225065s, via: nats2, f: append, value: 262 }
+  - { id: o227, client: c2, at: 248.622639s, via: nats3, f: append, value: 227 }
+  - { id: o34, client: c3, at: 250.020213s, via: nats2, f: read }
+  - { id: o269, client: c1, at: 251.417787s, via: nats2, f: append, value: 269 }
+  - { id: o159, client: c2, at: 252.815361s, via: nats2, f: read }
+  - { id: o44, client: c3, at: 254.212935s, via: nats2, f: read }
+  - { id: o60, client: c1, at: 255.610509s, via: nats2, f: read }
+  - { id: o230, client: c2, at: 257.008083s, via: nats2, f: append, value: 230 }
+  - { id: o48, client: c3, at: 258.405657s, via: nats3, f: read }
+  - { id: o283, client: c1, at: 259.803231s, via: nats3, f: append, value: 283 }
+  - { id: o240, client: c2, at: 261.200805s, via: nats2, f: append, value: 240 }
+  - { id: o49, client: c3, at: 262.598379s, via: nats3, f: read }
+  - { id: o74, client: c1, at: 263.995953s, via: nats3, f: read }
+  - { id: o257, client: c2, at: 265.393527s, via: nats1, f: append, value: 257 }
+  - { id: o51, client: c3, at: 266.791101s, via: nats3, f: read }
+  - { id: o76, client: c1, at: 268.188675s, via: nats3, f: read }
+  - { id: o261, client: c2, at: 269.586249s, via: nats2, f: append, value: 261 }
+  - { id: o53, client: c3, at: 270.983823s, via: nats2, f: read }
+  - { id: o285, client: c1, at: 272.381397s, via: nats3, f: append, value: 285 }
+  - { id: o265, client: c2, at: 273.778971s, via: nats3, f: append, value: 265 }
+  - { id: o55, client: c3, at: 275.176545s, via: nats3, f: read }
+  - { id: o287, client: c1, at: 276.574119s, via: nats2, f: append, value: 287 }
+  - { id: o270, client: c2, at: 277.971693s, via: nats2, f: append, value: 270 }
+  - { id: o57, client: c3, at: 279.369267s, via: nats3, f: read }
+  - { id: o290, client: c1, at: 280.766841s, via: nats3, f: append, value: 290 }
+  - { id: o166, client: c2, at: 282.164415s, via: nats2, f: read }
+  - { id: o58, client: c3, at: 283.561989s, via: nats2, f: read }
+  - { id: o291, client: c1, at: 284.959563s, via: nats3, f: append, value: 291 }
+  - { id: o273, client: c2, at: 286.357137s, via: nats2, f: append, value: 273 }
+  - { id: o59, client: c3, at: 287.754711s, via: nats2, f: read }
+  - { id: o78, client: c1, at: 289.152286s, via: nats1, f: read }
+  - { id: o279, client: c2, at: 289.152287s, via: nats2, f: append, value: 279 }
+  - { id: o67, client: c3, at: 291.200288s, via: nats2, f: read }
+  - { id: o295, client: c1, at: 293.248289s, via: nats3, f: append, value: 295 }
+  - { id: o289, client: c2, at: 295.29629s, via: nats3, f: append, value: 289 }
+  - { id: o75, client: c3, at: 297.344291s, via: nats3, f: read }
+  - { id: o296, client: c1, at: 299.392292s, via: nats2, f: append, value: 296 }
+  - { id: o298, client: c2, at: 301.440293s, via: nats3, f: append, value: 298 }
+  - { id: o85, client: c3, at: 303.488294s, via: nats3, f: read }
