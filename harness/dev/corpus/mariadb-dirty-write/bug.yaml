@@ -2,6 +2,7 @@
 title: a dirty write after a power cut has lost a page that was written during a sync
 system: mariadb
 origin: discovered
+notShown: its counterexample no longer fails. Power cuts still lose pages that were written during a sync, but in a short search the server then failed an assertion or could not start, and made no dirty write
 tier: full
 setAside: false
 faulty: { version: "10.11", env: { OPTIONS: --innodb-snapshot-isolation=ON } }
