@@ -16,8 +16,6 @@ aimed:
   clients: 6
   workload: { register: { operations: 100, within: 1s, mix: { read: 1, write: 1 } } }
   faults: [{ delay-thread: db, lines: ["driver before pthread_mutex_lock"], extra: 100ms }]
-  # RocksDB asks for FS_IOC_GETVERSION to name a file in its block cache, and uses a counter if that fails.
-  allow: [{ code: unsupported-system-call, matching: ioctl with the value 0x80087601 }]
   runs: 60
 symptom: '^linearizable'
 story: ['delay']

@@ -13,7 +13,6 @@ network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
 start: warm
 settle: 20s
 check: [linearizable, invariants]
-allow: [{ code: unsupported-system-call, matching: ioctl with the value 0x80087601 }]
 expect: valid
 seed: 5
 ending: requests-first

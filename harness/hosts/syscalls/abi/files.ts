@@ -144,6 +144,7 @@ export const FIOCLEX = 0x5451;
 export const FIOASYNC = 0x5452;
 export const TCGETS2 = 0x802c542a;
 export const FICLONE = 0x40049409;
+export const FS_IOC_GETVERSION = 0x80087601;
 
 // statfs(2)
 export const EXT4_SUPER_MAGIC = 0xef53;

@@ -31,6 +31,7 @@ import {
   FIONBIO,
   FIONCLEX,
   FIONREAD,
+  FS_IOC_GETVERSION,
   O_ASYNC,
   O_CLOEXEC,
   O_NONBLOCK,
@@ -75,12 +76,12 @@ const commandsForPaths = [F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL];
 const requests = new Choices(
   "ioctl",
   { FIONREAD, FIONBIO, FIOCLEX, FIONCLEX, FIOASYNC, ...socketRequests },
-  // Nothing is a terminal, and ext4 cannot clone files.
+  // Nothing is a terminal, ext4 cannot clone files, and overlayfs and tmpfs give no generation of an inode.
   {
     notes: { FIOASYNC: noSignals, ...socketRequestNotes },
     absent: {
       ...{ TCGETS, TCGETS2, TCSETS, TCSETSW, TCSETSF, TCFLSH, TIOCGWINSZ, TIOCSWINSZ, TIOCGPGRP, TIOCSPGRP },
-      ...{ TIOCSCTTY, TIOCNOTTY, TIOCGSID, SIOCETHTOOL, FICLONE },
+      ...{ TIOCSCTTY, TIOCNOTTY, TIOCGSID, SIOCETHTOOL, FICLONE, FS_IOC_GETVERSION },
     },
     error: "ENOTTY",
   },
