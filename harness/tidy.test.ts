@@ -109,7 +109,7 @@ const knowServers: Readonly<Record<string, string>> = {
     upgrades/rollouts world drivers/driven-run drivers/reactive drivers/script`,
   planner: "common/context strategies/long-outage variations",
   scenario: `docs/json-schema docs/reference explicit implied-allowances judge load outline schema strategies text/write user-files
-    values/moments values/tolerated-kinds values/versions`,
+    values/tolerated-kinds values/versions`,
   run: `alerts failure/reproduce failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
     failure/shrink/simpler failure/shrink/times failure/signature failure/identity kinds metrics/figures
     metrics/holders metrics/kinds prepare reruns reruns/caches run secrets`,

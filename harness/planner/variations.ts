@@ -10,6 +10,7 @@ import type { Plan, Scenario } from "../worlds/scenario.ts";
 import { beginningOf, plannedUs, retimed } from "../worlds/servers/postponed.ts";
 import { Chance } from "./common/chance.ts";
 import { itemOf } from "./common/groups.ts";
+import { movedBy } from "./common/moments.ts";
 
 export interface VariationContext {
   /** An explicit scenario with `variations`. */
@@ -127,8 +128,7 @@ function loosened({ faults }: VariationContext, fault: PlannedFault, chance: Cha
   if (others.length > 0 && chance.odds(30)) return { ...fault, params: chance.pick(others) };
   if (moment !== undefined) {
     if (moment.what === "start" || chance.odds(70)) return fault;
-    const step = chance.between(1, Math.ceil(moment.nth / 4)) * chance.pick([-1, 1]);
-    return { ...fault, moment: { ...moment, nth: Math.max(1, moment.nth + step) } };
+    return movedBy(fault, chance.between(1, Math.ceil(moment.nth / 4)) * chance.pick([-1, 1]));
   }
   if (forUs === undefined || forUs > briefUs || traits?.stopsNode !== undefined) return fault;
   const earlierUs = Math.min(atUs, someTime(chance, slackUs / 2));

@@ -13,6 +13,7 @@ import type { Plan } from "../../worlds/scenario.ts";
 import { Chance } from "../common/chance.ts";
 import type { PlanContext, Transform } from "../common/context.ts";
 import { groupFaults, withFaults } from "../common/groups.ts";
+import { movedBy } from "../common/moments.ts";
 
 /**
  * The number of seeds that share a corpus. Several batches' worth would leave workers idle; with fewer, the search
@@ -123,8 +124,7 @@ function mutatePlan(context: PlanContext, slice: Slice, other: Plan, chance: Cha
       const what = chance.between(0, 3);
       if (what === 0) return [];
       if (what === 1) return [{ ...fault, params: source(context, fault, item.id, chance) }];
-      if (what === 2 && fault.moment !== undefined)
-        return [{ ...fault, moment: { ...fault.moment, nth: Math.max(1, fault.moment.nth + chance.between(-2, 2)) } }];
+      if (what === 2 && fault.moment !== undefined) return [movedBy(fault, chance.between(-2, 2))];
       const forUs = context.source.lasting(chance.next, item.id);
       return [forUs === undefined ? fault : { ...fault, forUs }];
     });

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import type { Cluster, PlannedMoment } from "../../faults/fault.ts";
-import { rareStep } from "../../sim/servers/disk-steps.ts";
+import { rareStep } from "../../sim/trace/moments.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { formatUs, parseDuration } from "../../text/units.ts";
 import { duration } from "../../text/units-schema.ts";

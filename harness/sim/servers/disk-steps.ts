@@ -1,8 +1,5 @@
 /** The steps of a server on its disk, such as "db: rename draft after sync draft". Faults can wait for them. */
 
-/** In place of the name of a step: the seed chooses a step, and prefers steps that the run has seldom passed. */
-export const rareStep = "rare";
-
 /** "volume": a container creates, removes or opens for writing a file in a volume. "change": any other call that changes a disk. */
 export type DiskUse = "sync" | "change" | "volume";
 

@@ -4,7 +4,8 @@ import type { NodeId } from "../../protocol.ts";
 import { type CurrentRoots, randomForFault } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { FaultId } from "../model/fault-target.ts";
-import { type DiskUse, rareStep, type StepCoverage, type StepPass } from "./disk-steps.ts";
+import { rareStep } from "../trace/moments.ts";
+import type { DiskUse, StepCoverage, StepPass } from "./disk-steps.ts";
 
 /** A fault that waits for a step. It fires once. */
 export interface StepWatch extends Omit<StepPass, "name" | "by"> {

@@ -26,6 +26,9 @@ export type MomentWord =
   | "transfer"
   | "step";
 
+/** In place of the name of a step: the seed chooses a step, and prefers steps that the run has seldom passed. */
+export const rareStep = "rare";
+
 /** `nth` counts from 1, over all nodes that match. "when" means "after", and reads better with facts. */
 export interface Moment {
   readonly place: "before" | "after" | "when";

@@ -3,7 +3,7 @@
 import { atBegin } from "../../../faults/crash.ts";
 import { isCrash, isOutage, type Params, type PlannedFault, type PlannedMoment, type Traits } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
-import { rareStep } from "../../../sim/servers/disk-steps.ts";
+import { rareStep } from "../../../sim/trace/moments.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import type { Chance } from "../../common/chance.ts";
 import type { PlanContext } from "../../common/context.ts";
