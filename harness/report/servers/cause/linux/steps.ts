@@ -139,6 +139,14 @@ function lossesOfPrimaries(
   return stepsOf(crashes.filter((clue) => sources.has(clue.source) && isLossOfPrimary(clue)));
 }
 
+/** A fault may stop a server in order to damage its disk. That stop is never shown without the damage. */
+function withDamageOfStops(faults: readonly FaultClue[], steps: ReadonlyMap<number, CauseStep>): Map<number, CauseStep> {
+  const placeOf = ({ source, step }: Clue): string => `${source} ${step.who}`;
+  const stopped = new Set(faults.filter(({ kind, step }) => kind === "crash" && steps.has(step.n)).map(placeOf));
+  const damage = faults.filter((fault) => fault.kind === "damage" && stopped.has(placeOf(fault)));
+  return new Map([...stepsOf(firstOfEach(damage, placeOf)).map((step) => [step.n, step] as const), ...steps]);
+}
+
 /** The most telling faults, if other steps have taken all the room. */
 function faultsIfNoneShown(faults: readonly Clue[], shown: ReadonlyMap<number, CauseStep>): CauseStep[] {
   if (faults.some(({ step }) => shown.has(step.n))) return [];
@@ -230,7 +238,7 @@ export function serverSteps(
   const maintenanceInFocus = maintenance.filter(({ step }) => step.atUs >= focus.fromUs);
   const withOmitted = (steps: ReadonlyMap<number, CauseStep>): CauseStep[] => [
     ...omittedSteps([...allFaults, ...delays], maintenanceInFocus, steps),
-    ...steps.values(),
+    ...withDamageOfStops(faults, steps).values(),
   ];
   const ofEachFault = [faults, delays].flatMap((clues) => stepsOf(firstOfEach<Clue>(clues, ({ source }) => source)));
   // These are shown even if the story then is too long.

@@ -39,6 +39,20 @@ it("keeps every effect of the few faults of a small plan before log lines", () =
   expect(countIn(chosen(records, 3), /is paused/)).toBe(3);
 });
 
+it("shows the kill of a bit-rot only together with its damage", () => {
+  const rot = (by: string, node: string): Fields[] => [
+    begin(by, "bit-rot"),
+    { kind: "crash", node, how: "process", lost: 0, torn: 0, by, losses: [] },
+    { kind: "disk", node, by, says: "has a bit of /data/snap flipped, at byte 12 of 400" },
+    { kind: "restart", node },
+  ];
+  const countsIn = (records: readonly Fields[], room: number): number[] =>
+    [/restarts after/, /flipped/].map((pattern) => countIn(chosen(records, room), pattern));
+  expect(countsIn(rot("rot", "kv1"), 0)).toEqual([1, 1]);
+  const large = many(12, (i) => rot(`rot-${i}`, `kv${1 + (i % 2)}`));
+  expect(countsIn(large, 10)).toEqual([5, 5]);
+});
+
 it("keeps one crash before log lines, and then what it has lost", () => {
   const records = [...errors, ...crashes(6, { losses: [{ path: "/data/wal", what: "lost", record: "/data/wal", bytes: 9 }] })];
   expect(chosen(records, 1)).toEqual([expect.stringContaining("loses power")]);
