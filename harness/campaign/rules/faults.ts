@@ -3,6 +3,7 @@
 import { isCrash } from "../../faults/fault.ts";
 import { replacesFaults } from "../../planner/index.ts";
 import { describeNeeds, isProfile } from "../../planner/servers/profiles/index.ts";
+import { listedWords } from "../../run/failure/points.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { strategyOf } from "../../run/seeds.ts";
 import type { FaultItem, When } from "../../worlds/scenario.ts";
@@ -114,5 +115,6 @@ function whatCounts({ faults }: Prepared, { fault, item, line }: FaultItem): str
 function missedMoment(when: When | undefined): string {
   if (when === undefined || !("moment" in when)) return "";
   const { what, name } = when.moment;
-  return `; it waits for { ${what}: ${name ?? "any"} }, and \`seedquake points\` lists the available moments`;
+  const advice = listedWords.includes(what) ? ", and `seedquake points` lists the available moments" : "";
+  return `; it waits for { ${what}: ${name ?? "any"} }${advice}`;
 }

@@ -2,7 +2,7 @@
 
 import { Option } from "commander";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { pointLines, points } from "../../run/failure/points.ts";
+import { pointLines, points, stepLines } from "../../run/failure/points.ts";
 import { type Add, registry } from "../command.ts";
 import { addIsolationFlag } from "../consent.ts";
 import { loadNamed, scenarioDoc } from "../open-scenario.ts";
@@ -30,9 +30,10 @@ async function pointsOf(what: string, flags: PointsFlags): Promise<number> {
   const { catalogue, scenario } = await loadNamed(what, flags.case);
   const seed = scenario.explicit?.seed ?? flags.seed;
   // The faults are left out, as the list helps to place them.
-  const { trace } = await withExecutor({ workers: 1, registry, own: catalogue.own }, (executor) =>
+  const { trace, search } = await withExecutor({ workers: 1, registry, own: catalogue.own }, (executor) =>
     executor.submit({ kind: "trace", scenario: { ...scenario, faults: [], extraClients: undefined }, seed }),
   );
   for (const line of pointLines(points(trace), [...scenario.servers.map(({ id }) => id), ...scenario.clients])) out(line);
+  for (const line of stepLines(search?.steps.ran ?? [])) out(line);
   return exit.asExpected;
 }

@@ -3,7 +3,7 @@
 import { beforeAll, expect, it } from "vitest";
 import { idProject } from "../../hosts/executables/testing/id-servers.ts";
 
-const { build, define, write, search, read, replay, counterexampleIn } = idProject();
+const { build, define, write, search, read, replay, counterexampleIn, start } = idProject();
 
 write(
   "ids.c",
@@ -62,6 +62,18 @@ it("fails the very call at which a disk error begins, and has a moment before a 
   const { said } = await search(1, "--workers", "1");
   expect(said).toContain("after fsync failed with EIO");
   expect(said).toContain("2 of 2 faults had an effect");
+});
+
+it("lists the steps that a fault can wait for, as the message for a step that never came says", async () => {
+  const waitFor = (moment: string) => {
+    define(role, `faults: [{ kill: ids, before: { ${moment} }, for: 1ms }]`);
+    return search(1, "--workers", "1");
+  };
+  expect((await waitFor("step: rename")).said).toContain("`seedquake points`");
+  const { said } = await start("points", "ids.yaml").ended;
+  const steps = said.match(/step: "[^"]+"/g) ?? [];
+  expect(steps).toContain('step: "ids: rename draft after sync draft"');
+  expect((await waitFor(steps[0]!)).said).toContain("1 of 1 fault");
 });
 
 it("is inconclusive with a profile that does not apply", async () => {

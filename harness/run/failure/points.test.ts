@@ -22,6 +22,7 @@ it("are named as a fault names them, and counted by node", () => {
     at("n2", { kind: "write", record: "vote", value: 1 }),
     at("n2", { kind: "sync" }),
     at("n1", { kind: "timer", name: "election" }),
+    at("n3", { kind: "statement", language: "sql", verb: "COMMIT", text: "commit", from: "n1", connection: 1 }),
   ];
   expect(pointLines(points(trace), ["n1", "n2", "n3"])).toEqual([
     "send: commit          3  n1 2, n3 1",
@@ -32,5 +33,6 @@ it("are named as a fault names them, and counted by node", () => {
     "reply: redirect       1  n1 1",
     "timer: election       1  n1 1",
     "fact: leader          1  n2 1",
+    "sql: COMMIT           1  n3 1",
   ]);
 });

@@ -11,7 +11,8 @@ export interface Point {
   readonly at: ReadonlyMap<NodeId, number>;
 }
 
-const order = ["send", "receive", "write", "sync", "reply", "timer", "fact"];
+/** The kinds of moments that are listed, in their order. The others have no names, or come only with a fault. */
+export const listedWords = ["send", "receive", "write", "sync", "reply", "timer", "fact", "sql", "command", "step"];
 
 /** By word, then by name. */
 export function points(trace: readonly TraceRecord[]): readonly Point[] {
@@ -25,7 +26,7 @@ export function points(trace: readonly TraceRecord[]): readonly Point[] {
     found.set(key, point);
   }
   return [...found.values()].sort(
-    (a, b) => order.indexOf(a.what) - order.indexOf(b.what) || (a.name < b.name ? -1 : a.name > b.name ? 1 : 0),
+    (a, b) => listedWords.indexOf(a.what) - listedWords.indexOf(b.what) || (a.name < b.name ? -1 : a.name > b.name ? 1 : 0),
   );
 }
 
@@ -48,6 +49,8 @@ function momentOf(record: TraceRecord): readonly [what: string, name: string] | 
     case "timer":
     case "fact":
       return [record.kind, record.name];
+    case "statement":
+      return [record.language, record.verb];
     default:
       return undefined;
   }
@@ -67,4 +70,9 @@ export function pointLines(all: readonly Point[], nodes: readonly NodeId[]): str
     const by = nodes.filter((node) => at.has(node)).map((node) => `${node} ${at.get(node)}`);
     return `${`${what}: ${name}`.padEnd(width)}  ${String(total).padStart(6)}  ${by.join(", ")}`;
   });
+}
+
+/** A trace has no steps on disk, so they have no counts. Their names have a colon, and need quotes in a scenario. */
+export function stepLines(steps: readonly string[]): string[] {
+  return steps.toSorted().map((name) => `step: ${JSON.stringify(name)}`);
 }
