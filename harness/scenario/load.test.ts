@@ -625,3 +625,10 @@ test("a file that is not a scenario", () => {
     "
   `);
 });
+
+test("a protocol's plan is told that `via` has no effect", () => {
+  const notesOf = (keys: string) =>
+    load(and("format: 12", "seed: 4", "clients: 2", "plan:", `  - { id: o1, client: c1, at: 5ms, ${keys} }`)).notes;
+  expect(notesOf("f: read, key: x")).toBeUndefined();
+  expect(notesOf("via: n1, f: read, key: x")).toEqual([expect.stringContaining("`via` has no effect")]);
+});

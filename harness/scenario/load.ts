@@ -514,7 +514,13 @@ function takesLocalRequests(system: System): boolean {
 }
 
 function notesOf(file: ScenarioFile, system: System): string[] {
-  return [...(numberingOf(file, system).notes ?? []), ...dateNotes(file, system), ...environmentNotes(file.env, system)];
+  const ofKeys = [...dateNotes(file, system), ...environmentNotes(file.env, system), ...viaNotes(file, system)];
+  return [...(numberingOf(file, system).notes ?? []), ...ofKeys];
+}
+
+function viaNotes({ plan = [] }: ScenarioFile, system: System): string[] {
+  if (worldOf(system).nodeKind === "machines" || plan.every(({ via }) => via === undefined)) return [];
+  return ["`via` has no effect, because it applies only to an app; these clients choose their servers by `clients.target`"];
 }
 
 function claimsOf(
