@@ -63,12 +63,8 @@ it.each([
 });
 
 it("takes the address of a webhook for a credential, but not the route that receives one", () => {
-  expect(credentialsInData({ webhooks: ["POST /hooks/*", "POST /v2beta/s3events", "handlePayment"] })).toEqual([]);
-  const secrets = [
-    { WEBHOOK: "https://chat.test/hook" },
-    { webhooks: "POST /k3x9q7w2z8v4" },
-    { SECRET_FOR_WEBHOOKS: "plain words" },
-  ];
+  expect(credentialsInData({ webhooks: ["POST /hooks/*", "POST /v2beta/n8n", "handlePayment"] })).toEqual([]);
+  const secrets = [{ WEBHOOK: "https://chat.test/hook" }, { webhooks: "POST /k3x9q7w2" }, { SECRET_FOR_WEBHOOKS: "plain words" }];
   expect(credentialsInData(secrets)).toEqual(secrets);
 });
 

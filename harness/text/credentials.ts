@@ -86,7 +86,7 @@ export function isCredential(name: string, text: string): boolean {
   if (kind === undefined || !mayBePassword(text)) return false;
   if (/^\w+:\/\//.test(text)) return /hook/i.test(name);
   // This setting of a workload lists the routes that receive webhooks. Only a key in a route's path is secret.
-  if (name === "webhooks") return (text.match(/[\w-]{12,}/g) ?? []).some(looksGenerated);
+  if (name === "webhooks") return (text.match(/[\w-]{8,}/g) ?? []).some(looksGenerated);
   if (kind === "credential" || looksGenerated(text)) return true;
   return kind === "key" && text.length >= 12 && !namesKeyOfMap(name);
 }
