@@ -38,6 +38,17 @@ function firstIn<Found>(versions: Iterable<Code>, { pathname }: URL, lookUp: Loo
   return undefined;
 }
 
+/**
+ * The files of a role that has not loaded the current version yet are known only from the other version. But if a role that has loaded both
+ * had the file too, the current version has deleted it.
+ */
+function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
+  const others = [...loaded[current === "new" ? "old" : "new"]];
+  const codesOf = (isReplaced: boolean): Code[] =>
+    others.flatMap(([role, code]) => (loaded[current].has(role) === isReplaced ? code : []));
+  return firstIn(codesOf(true), url, lookUp) === undefined ? firstIn(codesOf(false), url, lookUp) : undefined;
+}
+
 export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
@@ -55,9 +66,7 @@ export class Deployment {
     if (site === undefined) return firstIn([own], url, lookUp);
     const current = [...site.loaded[site.current].values()];
     const isOwnFirst = current.includes(own) || current.some((version) => isBesideModule(version, url.pathname));
-    // The files of a role that has not loaded the current version yet are known only from the other version.
-    const ofAllRoles = new Map([...site.loaded.old, ...site.loaded.new, ...site.loaded[site.current]]).values();
-    return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own, ...ofAllRoles]), url, lookUp);
+    return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own]), url, lookUp) ?? inLaggingRoles(site, url, lookUp);
   }
 
   /** Like `find`, for a request that the browser makes on behalf of no page. */

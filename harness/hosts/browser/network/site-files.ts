@@ -14,7 +14,7 @@ import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
-import { type Deployment, isBesideModule } from "../deployment.ts";
+import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
 import { createResponse } from "./response.ts";
@@ -54,7 +54,7 @@ export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deploymen
 
 /** A service worker has got a request for this URL from a page of the version `code`. If the worker passes it on, that version counts. */
 export function noteRequester(proc: AppProcess, url: URL, code: Code): void {
-  if (isBesideModule(code, url.pathname)) sites.get(proc)?.requesters.set(url.pathname, code);
+  sites.get(proc)?.requesters.set(url.pathname, code);
 }
 
 /** The running line has made this URL from `import.meta.url`. */

@@ -131,6 +131,23 @@ test.each(["shop", "admin"])(
   },
 );
 
+test("a deleted file is served to an old tab through a new worker, but not to a new tab", async () => {
+  const page = `${register} setInterval(() => fetch("/gone.txt").then((one) => one.text(), () => "missing").then(console.log), 1000);`;
+  const worker = `oninstall = () => skipWaiting(); onactivate = () => clients.claim();
+    onfetch = (event) => event.respondWith(fetch(event.request));`;
+  const app = `import { defineApp } from "seedquake/app";
+    export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
+  const files = {
+    ...{ "test.app.js": app, "public/sw.js": `${worker} // new` },
+    ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
+    ...{ "old/public/sw.js": worker, "old/public/gone.txt": "old" },
+  };
+  const [faults, scenario] = [[{ upgrade: ["tab"], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
+  const { lines } = await runPage({ page, files, faults, scenario, forMs: 9_000 });
+  expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
+  expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^old old( missing)+$/);
+});
+
 test("an update still finds a script that the new version lacks", async () => {
   const page = `${register} const registration = await container.ready;
     setInterval(() => registration.update().then(() => "found", String).then(console.log), 1000);`;
