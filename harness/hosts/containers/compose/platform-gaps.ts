@@ -21,7 +21,7 @@ function policyGaps(specs: readonly Pick<ServiceSpec, "name" | "service">[]): st
   const lacking = specs.filter(({ service }) => (service.restart ?? service.deploy?.restart_policy?.condition) === undefined);
   return lacking.map(
     ({ name }) =>
-      `the missing restart policy of ${name}, because the test starts it again after a kill. Docker would leave it down after a crash or a reboot, unlike ${other.name}; give it \`restart: unless-stopped\``,
+      `the missing restart policy of ${name}, because Docker would leave it down after a crash or a reboot, unlike ${other.name}; give it \`restart: unless-stopped\``,
   );
 }
 
