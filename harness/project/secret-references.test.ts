@@ -31,6 +31,11 @@ it("a counterexample takes its secrets from the case of its scenario", () => {
   expect(loaded.split("\n")).toHaveLength(text.split("\n").length);
 });
 
+it("the case is found by its value, since an explicit scenario has none", () => {
+  expect(parse(withReferredValues(withReferences(text, { file: scenario }, mask), found))).toEqual(parse(text));
+  expect(withReferences(text, { file: scenario }, mask)).not.toContain("tree");
+});
+
 it("a counterexample of a counterexample refers to the first scenario", () => {
   writeFileSync(found, saved);
   expect(withReferences(text, { file: found }, mask)).toBe(saved);
