@@ -1,7 +1,9 @@
 import { brotliCompressSync, deflateRawSync, gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
+import { loadScenario } from "../scenario/index.ts";
+import { catalogue } from "../scenario/testing/catalogue.ts";
 import { leaksIn } from "../text/testing/leaks.ts";
-import { maskingOf, withoutSecrets } from "./secrets.ts";
+import { maskingOf, withoutSecrets, withSecrets } from "./secrets.ts";
 
 const secret = "Bc3jklMn-Df4pqrSt-Gh5uvwXy";
 const masking = maskingOf([{ API_KEY: secret }]);
@@ -17,6 +19,16 @@ it("refers to a given secret in the request that a fault names, and hides one th
   const planWith = (name: string) => ({ operations: [], faults: [{ moment: { what: "send", name } }], healAtUs: 1 });
   const secrets = maskingOf([{ API_KEY: "fig-tree-leaf" }], { learned: [{ TOKEN: "plum-tree" }] });
   expect(withoutSecrets(planWith("GET /fig-tree-leaf/a/plum-tree"), secrets)).toEqual(planWith("GET /{{secret:API_KEY}}/a/**"));
+});
+
+it("restores a route that is secret as a whole", () => {
+  const route = "POST /hooks/k3x9q7w2z8";
+  const scenario = loadScenario("protocol: paxos\nworkload: { key-value: { within: 1s } }", "s.yaml", catalogue);
+  const plan = { operations: [{ op: { f: route } }], faults: [{ moment: { what: "send", name: route } }], healAtUs: 1 };
+  const saved = withoutSecrets(plan, maskingOf([{ webhooks: route }]));
+  expect(JSON.stringify(saved)).not.toContain("k3x9");
+  const restored = withSecrets({ ...scenario, explicit: { plan: saved } }, { ...catalogue, secrets: [{ webhooks: route }] });
+  expect(restored.explicit.plan).toEqual(plan);
 });
 
 it("keeps the words that say what a record is, but no secret in such a field", () => {

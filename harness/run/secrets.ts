@@ -151,11 +151,14 @@ function withPlan(scenario: Scenario, change: PlanMasks): Scenario {
   return explicit === undefined ? scenario : { ...scenario, explicit: { ...explicit, plan: mapPlan(explicit.plan, change) } };
 }
 
+/** A method with a path. A reference may stand for a whole one. */
+const isRoute = (name: string): boolean => name.includes(" ") || name.includes("{{secret:");
+
 function mapPlan(plan: Plan, change: PlanMasks): Plan {
   const operations = plan.operations.map((planned) => {
     const op = mapTexts(planned.op, change.operation);
     // The name of an operation is the workload's own word, unless it is a method with a path.
-    return { ...planned, op: planned.op.f.includes(" ") ? op : { ...op, f: planned.op.f } };
+    return { ...planned, op: isRoute(planned.op.f) ? op : { ...op, f: planned.op.f } };
   });
-  return { ...plan, operations, faults: mapTexts(plan.faults, (text) => (text.includes(" ") ? change.request(text) : text)) };
+  return { ...plan, operations, faults: mapTexts(plan.faults, (text) => (isRoute(text) ? change.request(text) : text)) };
 }
