@@ -27,6 +27,7 @@ it("restores a route that is secret as a whole", () => {
   const plan = { operations: [{ op: { f: route } }], faults: [{ moment: { what: "send", name: route } }], healAtUs: 1 };
   const saved = withoutSecrets(plan, maskingOf([{ webhooks: route }]));
   expect(JSON.stringify(saved)).not.toContain("k3x9");
+  expect(maskingOf([{ webhooks: route }]).all.mask("got the key k3x9q7w2z8")).toBe("got the key $webhooks");
   const restored = withSecrets({ ...scenario, explicit: { plan: saved } }, { ...catalogue, secrets: [{ webhooks: route }] });
   expect(restored.explicit.plan).toEqual(plan);
 });
