@@ -14,7 +14,7 @@ import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
-import type { Deployment } from "../deployment.ts";
+import { type Deployment, isBesideModule } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
 import { createResponse } from "./response.ts";
@@ -39,7 +39,7 @@ export const contentTypeOf = (name: string): string | undefined => contentTypes[
 interface Site {
   readonly code: Code;
   readonly deployment: Deployment;
-  /** For a service worker, by the path of a URL: the version of the page that has requested it last. */
+  /** For a service worker, by the path of a URL: the version of the last page that has requested it, and may have the file. */
   readonly requesters: Map<string, Code>;
   /** By the path of each URL that was made from `import.meta.url`: the line that made it. */
   readonly lines: Map<string, string | undefined>;
@@ -54,7 +54,10 @@ export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deploymen
 
 /** A service worker has got a request for this URL from a page of the version `code`. If the worker passes it on, that version counts. */
 export function noteRequester(proc: AppProcess, url: URL, code: Code): void {
-  sites.get(proc)?.requesters.set(url.pathname, code);
+  const site = sites.get(proc);
+  // The worker's call of fetch does not say whose request it passes on. So a new page must not take a deleted file from an old one.
+  if (isBesideModule(code, url.pathname) || site?.deployment.find(code, url, findFile) !== undefined)
+    site?.requesters.set(url.pathname, code);
 }
 
 /** The running line has made this URL from `import.meta.url`. */
