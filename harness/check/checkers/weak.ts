@@ -8,20 +8,24 @@ import { checkConvergence, type ReplicatedType } from "../weak/replicas.ts";
 import { checkSessions, type SessionGuarantee, sessionGuarantees } from "../weak/sessions.ts";
 import type { Checker } from "./checker.ts";
 import { anomalyChecker, type Describe } from "./consistency.ts";
+import type { RecordedOperation } from "./recording.ts";
 
 type LastReads = NonNullable<Checker["lastReads"]>;
 
 const oneRead: LastReads = () => [{ f: "read" }];
 
+const isAnsweredLastRead = ({ input, outcome }: RecordedOperation): boolean => input["replica"] !== undefined && outcome === "ok";
+
 /** `lastReads` is by default one read. */
 function converges(kind: ReplicatedType, describe: Describe, lastReads = oneRead): Checker {
   const demands = "After the settle time, all replicas return the same value, which includes every acknowledged update.";
-  const checker = anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
+  const needs: Checker["needs"] = { what: "a last read that succeeded", isIn: ({ history }) => history.some(isAnsweredLastRead) };
+  const checker = anomalyChecker({ name: "converges", demands, lastReads, needs }, describe, (recording) => {
     const result = checkConvergence(
       recording.history.map((operation, i) => ({ ...operation, server: recording.servers?.[i] })),
       kind,
     );
-    if (recording.history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok")) return result;
+    if (recording.history.some(isAnsweredLastRead)) return result;
     // Earlier reads may lag. A missing response to the last ones breaks liveness, which is judged next.
     return { ...result, verdict: "valid", reason: "the run ended before its final reads.", anomalies: [] };
   });
@@ -46,7 +50,7 @@ export function replicasAgree(kind: ReplicatedType, describe: Describe, lastRead
   };
   const checker = anomalyChecker({ name: "replicas-agree", demands, lastReads, needs }, describe, ({ history }) => {
     const result = checkAgreement(history, kind);
-    const hasLastReads = history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok");
+    const hasLastReads = history.some(isAnsweredLastRead);
     const hasLost = result.verdict === "valid" && hasLastReads && checkConvergence(history, kind).verdict === "invalid";
     return hasLost ? { ...result, observations: [lostWrites] } : result;
   });
