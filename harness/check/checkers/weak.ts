@@ -14,18 +14,22 @@ type LastReads = NonNullable<Checker["lastReads"]>;
 
 const oneRead: LastReads = () => [{ f: "read" }];
 
-const isAnsweredLastRead = ({ input, outcome }: RecordedOperation): boolean => input["replica"] !== undefined && outcome === "ok";
+const isSuccessfulLastRead = ({ input, outcome }: RecordedOperation): boolean =>
+  input["replica"] !== undefined && outcome === "ok";
 
 /** `lastReads` is by default one read. */
 function converges(kind: ReplicatedType, describe: Describe, lastReads = oneRead): Checker {
   const demands = "After the settle time, all replicas return the same value, which includes every acknowledged update.";
-  const needs: Checker["needs"] = { what: "a last read that succeeded", isIn: ({ history }) => history.some(isAnsweredLastRead) };
+  const needs: Checker["needs"] = {
+    what: "a last read that succeeded",
+    isIn: ({ history }) => history.some(isSuccessfulLastRead),
+  };
   const checker = anomalyChecker({ name: "converges", demands, lastReads, needs }, describe, (recording) => {
     const result = checkConvergence(
       recording.history.map((operation, i) => ({ ...operation, server: recording.servers?.[i] })),
       kind,
     );
-    if (recording.history.some(isAnsweredLastRead)) return result;
+    if (recording.history.some(isSuccessfulLastRead)) return result;
     // Earlier reads may lag. A missing response to the last ones breaks liveness, which is judged next.
     return { ...result, verdict: "valid", reason: "the run ended before its final reads.", anomalies: [] };
   });
@@ -45,12 +49,11 @@ export function replicasAgree(kind: ReplicatedType, describe: Describe, lastRead
     kind === "counter" ? output === 0 : output === null || (Array.isArray(output) && output.length === 0);
   const needs: Checker["needs"] = {
     what: "a last read that shows an update",
-    isIn: ({ history }) =>
-      history.some(({ input, outcome, output }) => input["replica"] !== undefined && outcome === "ok" && !isInitial(output)),
+    isIn: ({ history }) => history.some((operation) => isSuccessfulLastRead(operation) && !isInitial(operation.output)),
   };
   const checker = anomalyChecker({ name: "replicas-agree", demands, lastReads, needs }, describe, ({ history }) => {
     const result = checkAgreement(history, kind);
-    const hasLastReads = history.some(isAnsweredLastRead);
+    const hasLastReads = history.some(isSuccessfulLastRead);
     const hasLost = result.verdict === "valid" && hasLastReads && checkConvergence(history, kind).verdict === "invalid";
     return hasLost ? { ...result, observations: [lostWrites] } : result;
   });

@@ -108,7 +108,7 @@ export function declarationsOf(program: Program, text: string, isStrict: boolean
       const node = given as FunctionDeclaration;
       if (program.body.includes(node)) functions.push({ ...node, scope: undefined });
       // In code that is not strict, an ordinary function in a block is also a variable, unless a scope around it has that name.
-      else if (!isStrict && !node.async && !node.generator && !lexicalNames.flat().includes(node.id.name))
+      else if (!isStrict && !isBlockScoped(given as AnyNode) && !lexicalNames.flat().includes(node.id.name))
         functions.push({ ...node, scope: parents.get(node) ?? node });
     },
     VariableDeclaration(node) {
