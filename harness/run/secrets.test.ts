@@ -32,6 +32,23 @@ it("restores a route that is secret as a whole", () => {
   expect(restored.explicit.plan).toEqual(plan);
 });
 
+it("restores the same route after the routes are reordered, and refuses to put another in its place", () => {
+  const [first, second, other] = ["k3x9q7w2z8", "b7n2x5q9", "m4p8r2t6w1"].map((key) => ({ webhooks: `POST /hooks/${key}` }));
+  const scenario = loadScenario("protocol: paxos\nworkload: { key-value: { within: 1s } }", "s.yaml", catalogue);
+  const planOf = (f, url) => ({ operations: [{ op: { f, url } }], faults: [], healAtUs: 1 });
+  const restore = (plan, secrets) =>
+    withSecrets(
+      { ...scenario, explicit: { plan } },
+      { ...catalogue, secrets: undefined, workloads: [{ name: "key-value", secrets: () => secrets }] },
+    ).explicit.plan;
+  const plan = planOf(second.webhooks, "/hooks/b7n2x5q9");
+  const saved = withoutSecrets(plan, maskingOf([first, second]));
+  expect(JSON.stringify(saved)).not.toContain("b7n2");
+  expect(restore(saved, [second, first])).toEqual(plan);
+  expect(() => restore(saved, [first, other])).toThrow(/refers to \{\{secret:webhooks\.route-/);
+  expect(restore(planOf("{{secret:webhooks.2}}", "{{secret:webhooks.2.item1}}"), [first, second])).toEqual(plan);
+});
+
 it("keeps the words that say what a record is, but no secret in such a field", () => {
   const record = { kind: "send", outcome: "fail", message: { kind: "send", id: secret, n: 4711 }, output: "fail" };
   const masked = withoutSecrets(record, maskingOf([{ A_PASSWORD: "send", B_PASSWORD: "fail", PIN: "4711", API_KEY: secret }]));

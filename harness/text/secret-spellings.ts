@@ -67,7 +67,7 @@ export function keysInUrl(value: string): string[] {
 }
 
 /** The generated segments of a route such as `POST /hooks/k3x9q7w2z8`. A server gets each as a parameter. */
-function keysInRoute(value: string): string[] {
+export function keysInRoute(value: string): string[] {
   return /^[A-Z]+ \//.test(value) ? value.split("/").slice(1).filter(looksGenerated) : [];
 }
 

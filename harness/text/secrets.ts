@@ -11,12 +11,21 @@
  * - to the console and the reports, for what does not come from a run, such as a scenario's own settings (`project/output-mask.ts`).
  */
 
+import { hash } from "node:crypto";
 import { kindOfName, variableNameFor } from "./credential-names.ts";
 import { printedCredentialsIn, type Variables } from "./credentials.ts";
 import { encodings } from "./encodings.ts";
 import { hasOnlyCommonWords, isCommonWord, isPartOfName, isShort } from "./ordinary-values.ts";
 import { ByteLists } from "./secret-bytes.ts";
-import { credentialsInside, escapedPattern, longestWhole, partsOf, type SecretPart, shortestPart } from "./secret-spellings.ts";
+import {
+  credentialsInside,
+  escapedPattern,
+  keysInRoute,
+  longestWhole,
+  partsOf,
+  type SecretPart,
+  shortestPart,
+} from "./secret-spellings.ts";
 
 export type { Variables };
 
@@ -57,6 +66,17 @@ interface Spelling {
   readonly ordinary?: "word" | "short";
 }
 
+/**
+ * The ids by which a file can refer to a variable. New references have the first. `position` counts the variables of this name, from 1.
+ *
+ * A password may change, and a run stays the same. A route with a key decides which code runs, so no other route may take its place when a list
+ * is reordered. Its id has 16 bits of its hash, which are too few to reveal a generated key.
+ */
+function idsOf(name: string, value: string, position: number): string[] {
+  const byPosition = position > 1 ? `${name}.${position}` : name;
+  return keysInRoute(value).length > 0 ? [`${name}.route-${hash("sha256", value).slice(0, 4)}`, byPosition] : [byPosition];
+}
+
 export interface SecretsOptions {
   /** The names that reports show anyway, such as those of nodes and images. */
   readonly names?: readonly string[] | undefined;
@@ -84,10 +104,10 @@ export class Secrets {
     const counts = new Map<string, number>();
     const variables = files
       .flatMap((file) => Object.entries(file))
-      .map(([name, value]) => {
+      .flatMap(([name, value]) => {
         const count = (counts.get(name) ?? 0) + 1;
         counts.set(name, count);
-        return { name, value, id: count > 1 ? `${name}.${count}` : name };
+        return idsOf(name, value, count).map((id) => ({ name, value, id }));
       });
     // A credential inside a value may be a variable too, whose name says more.
     for (const split of [partsOf, credentialsInside])
