@@ -14,7 +14,7 @@ import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
-import { type Deployment, isBesideModule } from "../deployment.ts";
+import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
 import { createResponse } from "./response.ts";
@@ -39,8 +39,8 @@ export const contentTypeOf = (name: string): string | undefined => contentTypes[
 interface Site {
   readonly code: Code;
   readonly deployment: Deployment;
-  /** For a service worker, by the path of a URL: the version of the last page that has requested it, and may have the file. */
-  readonly requesters: Map<string, Code>;
+  /** For a service worker, by the path of a URL: the versions of the pages whose requests for it are open, the latest first. */
+  readonly requesters: Map<string, Code[]>;
   /** By the path of each URL that was made from `import.meta.url`: the line that made it. */
   readonly lines: Map<string, string | undefined>;
 }
@@ -52,12 +52,14 @@ export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deploymen
   sites.set(proc, { code, deployment, requesters: new Map(), lines: new Map() });
 }
 
-/** A service worker has got a request for this URL from a page of the version `code`. If the worker passes it on, that version counts. */
-export function noteRequester(proc: AppProcess, url: URL, code: Code): void {
-  const site = sites.get(proc);
-  // The worker's call of fetch does not say whose request it passes on. So a new page must not take a deleted file from an old one.
-  if (isBesideModule(code, url.pathname) || site?.deployment.find(code, url, findFile) !== undefined)
-    site?.requesters.set(url.pathname, code);
+/**
+ * A service worker has got a request for this URL from a page of the version `code`. The worker's call of `fetch` does not say whose request it
+ * passes on, so that version counts until the returned function is called.
+ */
+export function noteRequester(proc: AppProcess, url: URL, code: Code): () => void {
+  const open = sites.get(proc)?.requesters.getOrInsert(url.pathname, []) ?? [];
+  open.unshift(code);
+  return () => void open.splice(open.lastIndexOf(code), 1);
 }
 
 /** The running line has made this URL from `import.meta.url`. */
@@ -84,7 +86,9 @@ function findFile(code: Code, pathname: string): { readonly path: string; readon
 export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
   const site = sites.get(scope.app);
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
-  return site.deployment.find(site.requesters.get(url.pathname) ?? site.code, url, findFile)?.found.bytes;
+  const open = site.requesters.get(url.pathname) ?? [];
+  const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
+  return served.find((one) => one !== undefined)?.found.bytes;
 }
 
 const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();

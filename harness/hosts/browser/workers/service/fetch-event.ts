@@ -57,10 +57,11 @@ class Attempt {
     const isNavigation = call.mode === "navigate";
     const what = isNavigation ? "the navigation to" : `the request ${method}`;
     let settleHandled!: (isHandled: boolean) => void;
+    let forgetRequester: (() => void) | undefined;
     this.version.fire({
       describe: () => `${what} ${url.pathname} from ${client.load.id}${isRetry ? " again" : ""}`,
       create({ load }) {
-        noteRequester(load.app, url, client.load.site!);
+        forgetRequester = noteRequester(load.app, url, client.load.site!);
         const handled = new Promise<void>((resolve, reject) => {
           settleHandled = (isHandled) => (isHandled ? resolve() : reject(new DOMException("The fetch failed.", "NetworkError")));
         });
@@ -74,6 +75,7 @@ class Attempt {
       },
       afterDispatch: (scope, event) => void this.respond(scope, event).then(settleHandled),
       onEnd: (outcome) => {
+        forgetRequester?.();
         if (outcome === "interrupted") this.settle("interrupted");
         if (outcome === "failed-start") this.settle("network");
       },

@@ -131,10 +131,10 @@ test.each(["shop", "admin"])(
   },
 );
 
-test("a deleted file is served to an old tab through a new worker, which a new tab asks too", async () => {
+async function runWithDeletedFile(delayMs) {
   const page = `${register} setInterval(() => fetch("/gone.txt").then((one) => one.text(), () => "missing").then(console.log), 1000);`;
   const worker = `oninstall = () => skipWaiting(); onactivate = () => clients.claim();
-    onfetch = (event) => event.respondWith(new Promise((done) => setTimeout(done, 950)).then(() => fetch(event.request)));`;
+    onfetch = (event) => event.respondWith(new Promise((done) => setTimeout(done, ${delayMs})).then(() => fetch(event.request)));`;
   const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
   const files = {
@@ -143,7 +143,17 @@ test("a deleted file is served to an old tab through a new worker, which a new t
     ...{ "old/public/sw.js": worker, "old/public/gone.txt": "old" },
   };
   const [faults, scenario] = [[{ upgrade: ["tab"], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
-  const { lines } = await runPage({ page, files, faults, scenario, forMs: 9_000 });
+  return runPage({ page, files, faults, scenario, forMs: 9_000 });
+}
+
+test("a deleted file is served to an old tab through a new worker, but not to a new tab", async () => {
+  const { lines } = await runWithDeletedFile(0);
+  expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
+  expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^old old( missing)+$/);
+});
+
+test("an old tab gets a deleted file while the worker also handles a new tab's request for it", async () => {
+  const { lines } = await runWithDeletedFile(950);
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
 });
 
