@@ -258,6 +258,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
     what: /from "node:/,
     instead: "an argument from one of the doors",
     allowed: [
+      "harness/text/secrets.ts",
       "harness/web/races/checks/spending.ts",
       "harness/web/races/checks/table-roles.ts",
       "harness/web/races/compare/row-changes.ts",

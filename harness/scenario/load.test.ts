@@ -1,6 +1,8 @@
 /** Invalid files, each beside a valid one: the message, its line and its column. */
 
 import { expect, test } from "vitest";
+import { appCapabilities } from "../worlds/world.ts";
+import { worldOf } from "./catalogue.ts";
 import { loadScenario } from "./load.ts";
 import { ScenarioError } from "./problems/problems.ts";
 import { catalogue } from "./testing/catalogue.ts";
@@ -631,4 +633,16 @@ test("a protocol's plan is told that `via` has no effect", () => {
     load(and("format: 12", "seed: 4", "clients: 2", "plan:", `  - { id: o1, client: c1, at: 5ms, ${keys} }`)).notes;
   expect(notesOf("f: read, key: x")).toBeUndefined();
   expect(notesOf("via: n1, f: read, key: x")).toEqual([expect.stringContaining("`via` has no effect")]);
+});
+
+test("an app's plan is told that `via` has no effect for a server that takes no requests", () => {
+  const app = {
+    ...catalogue.protocols.find(({ name }) => name === "commit"),
+    world: { ...worldOf(catalogue.protocols[0]), ...appCapabilities },
+  };
+  const text = (via: string) =>
+    `app: commit\nworkload: { log: { within: 1s } }\nformat: 12\nseed: 4\nplan: [{ id: o1, client: c1, at: 5ms, via: ${via}, f: read }]`;
+  const notesOf = (via: string) => loadScenario(text(via), "x.yaml", { ...catalogue, protocols: [app] }).notes;
+  expect(notesOf("coordinator")).toBeUndefined();
+  expect(notesOf("participant2")).toEqual([expect.stringContaining("only servers of the role coordinator")]);
 });

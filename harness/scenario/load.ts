@@ -372,7 +372,7 @@ function compile(
     (workload.script ?? workload.driver) === undefined &&
     [file.strategy, observe, old, zoned].every((key) => key === undefined);
   const extraClients = isLoadOpen ? compileExtraClients(file, cluster.servers) : undefined;
-  const notes = [...notesOf(file, protocol), ...readProgramKeys(file, protocol, world, report)];
+  const notes = [...notesOf(file, protocol, cluster), ...readProgramKeys(file, protocol, world, report)];
   return {
     ...headOf(path, file, variant),
     ...(file.claim === undefined ? {} : { claim: file.claim }),
@@ -513,14 +513,21 @@ function takesLocalRequests(system: System): boolean {
   return system.hasLocalRequests === true || (system.createClient === undefined && worldOf(system).nodeKind !== "machines");
 }
 
-function notesOf(file: ScenarioFile, system: System): string[] {
-  const ofKeys = [...dateNotes(file, system), ...environmentNotes(file.env, system), ...viaNotes(file, system)];
+type Servers = Pick<Scenario, "servers" | "policy">;
+
+function notesOf(file: ScenarioFile, system: System, cluster: Servers): string[] {
+  const ofKeys = [...dateNotes(file, system), ...environmentNotes(file.env, system), ...viaNotes(file, system, cluster)];
   return [...(numberingOf(file, system).notes ?? []), ...ofKeys];
 }
 
-function viaNotes({ plan = [] }: ScenarioFile, system: System): string[] {
-  if (worldOf(system).nodeKind === "machines" || plan.every(({ via }) => via === undefined)) return [];
-  return ["`via` has no effect, because it applies only to an app; these clients choose their servers by `clients.target`"];
+function viaNotes({ plan = [] }: ScenarioFile, system: System, { servers, policy }: Servers): string[] {
+  const named = servers.filter(({ id }) => plan.some(({ via }) => via === id));
+  if (named.length > 0 && worldOf(system).nodeKind !== "machines")
+    return ["`via` has no effect, because it applies only to an app; these clients choose their servers by `clients.target`"];
+  const asked = policy.role ?? servers[0]?.role;
+  return named
+    .filter(({ role }) => role !== asked)
+    .map(({ id }) => `\`via: ${id}\` has no effect, because clients are given only servers of the role ${asked}`);
 }
 
 function claimsOf(
