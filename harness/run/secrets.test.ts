@@ -32,6 +32,15 @@ it("restores a route that is secret as a whole", () => {
   expect(restored.explicit.plan).toEqual(plan);
 });
 
+it.each(["* /hooks/k3x9q7w2z8", "post /hooks/k3x9q7w2z8.json", "hooks/k3x9q7w2z8"])(
+  "masks the key of the route %s",
+  (webhooks) => {
+    const { all, given } = maskingOf([{ webhooks }]);
+    expect(all.mask("got the key k3x9q7w2z8")).toBe("got the key $webhooks");
+    expect(given.refer("POST /hooks/k3x9q7w2z8")).toContain("{{secret:webhooks.route-");
+  },
+);
+
 it("restores the same route after the routes are reordered, and refuses to put another in its place", () => {
   const [first, second, other] = ["k3x9q7w2z8", "b7n2x5q9", "m4p8r2t6w1"].map((key) => ({ webhooks: `POST /hooks/${key}` }));
   const scenario = loadScenario("protocol: paxos\nworkload: { key-value: { within: 1s } }", "s.yaml", catalogue);

@@ -79,14 +79,24 @@ export const hasCredentialShape = (text: string): boolean => wholeShape.test(tex
 /** The name `key` alone mostly belongs to a map. */
 const namesKeyOfMap = (name: string): boolean => /(?:^|\.)keys?$/.test(name);
 
+/**
+ * The generated words and segments of a route such as `POST /hooks/k3x9q7w2z8.json`. A server gets each as a parameter. The setting `webhooks` of
+ * a workload lists routes, which may leave out the method and the start of the path.
+ */
+export function keysInRoute(name: string, text: string): string[] {
+  if (name !== "webhooks" && !/^[A-Z]+ \//.test(text)) return [];
+  const words = (text.match(/[\w-]{8,}/g) ?? []).filter(looksGenerated);
+  const segments = text.split("/").slice(1).filter(looksGenerated);
+  return words.length === 0 ? [] : [...new Set([...segments, ...words])];
+}
+
 /** Whether this setting holds a credential as its whole value. */
 export function isCredential(name: string, text: string): boolean {
   if (hasCredentialShape(text)) return true;
   const kind = kindOfName(name);
   if (kind === undefined || !mayBePassword(text)) return false;
   if (/^\w+:\/\//.test(text)) return /hook/i.test(name);
-  // This setting of a workload lists the routes that receive webhooks. Only a key in a route's path is secret.
-  if (name === "webhooks") return (text.match(/[\w-]{8,}/g) ?? []).some(looksGenerated);
+  if (name === "webhooks") return keysInRoute(name, text).length > 0;
   if (kind === "credential" || looksGenerated(text)) return true;
   return kind === "key" && text.length >= 12 && !namesKeyOfMap(name);
 }

@@ -1,6 +1,6 @@
 /** The parts of a secret value, and the ways in which programs write them. */
 
-import { credentialsIn, isCredential } from "./credentials.ts";
+import { credentialsIn, isCredential, keysInRoute } from "./credentials.ts";
 import { inHex, shortestOther } from "./encodings.ts";
 import { looksGenerated } from "./ordinary-values.ts";
 
@@ -66,11 +66,6 @@ export function keysInUrl(value: string): string[] {
   return [...new Set([...words, ...inBase64.filter((word) => /[A-Z]/.test(word))])].filter(isKey);
 }
 
-/** The generated segments of a route such as `POST /hooks/k3x9q7w2z8`. A server gets each as a parameter. */
-export function keysInRoute(value: string): string[] {
-  return /^[A-Z]+ \//.test(value) ? value.split("/").slice(1).filter(looksGenerated) : [];
-}
-
 /** A key in PEM often has "\n" for its line breaks, in JSON or for the program to replace. It may also be in base64 as a whole. */
 function linesIn(value: string): string[] {
   if (value.startsWith(btoa("-----BEGIN P").slice(0, 14))) return linesIn(Buffer.from(value, "base64").toString());
@@ -95,7 +90,7 @@ export function partsOf(name: string, value: string): SecretPart[] {
     ...(password === undefined ? [] : [part(".password", password)]),
     ...(user === undefined ? [] : [part(".user", user)]),
     ...(isNamed && !/\n|^\w+:\/\/|-----/.test(value) ? itemsOf(value).map((item, i) => part(`.item${i + 1}`, item)) : []),
-    ...(isNamed ? keysInRoute(value) : []).map((key, i) => part(`.segment${i + 1}`, key)),
+    ...(isNamed ? keysInRoute(name, value) : []).map((key, i) => part(`.segment${i + 1}`, key)),
     ...keysInUrl(value).map((key, i) => part(`.key${i + 1}`, key, isNamed)),
     ...linesIn(value).flatMap((line, i) => (line.length >= shortestPart ? part(`.line${i + 1}`, line, isNamed) : [])),
   ].flatMap(withPieces);

@@ -13,19 +13,11 @@
 
 import { hash } from "node:crypto";
 import { kindOfName, variableNameFor } from "./credential-names.ts";
-import { printedCredentialsIn, type Variables } from "./credentials.ts";
+import { keysInRoute, printedCredentialsIn, type Variables } from "./credentials.ts";
 import { encodings } from "./encodings.ts";
 import { hasOnlyCommonWords, isCommonWord, isPartOfName, isShort } from "./ordinary-values.ts";
 import { ByteLists } from "./secret-bytes.ts";
-import {
-  credentialsInside,
-  escapedPattern,
-  keysInRoute,
-  longestWhole,
-  partsOf,
-  type SecretPart,
-  shortestPart,
-} from "./secret-spellings.ts";
+import { credentialsInside, escapedPattern, longestWhole, partsOf, type SecretPart, shortestPart } from "./secret-spellings.ts";
 
 export type { Variables };
 
@@ -74,7 +66,7 @@ interface Spelling {
  */
 function idsOf(name: string, value: string, position: number): string[] {
   const byPosition = position > 1 ? `${name}.${position}` : name;
-  return keysInRoute(value).length > 0 ? [`${name}.route-${hash("sha256", value).slice(0, 4)}`, byPosition] : [byPosition];
+  return keysInRoute(name, value).length > 0 ? [`${name}.route-${hash("sha256", value).slice(0, 4)}`, byPosition] : [byPosition];
 }
 
 export interface SecretsOptions {
