@@ -1,6 +1,7 @@
 /** Reads the arguments of a page's `fetch`. The Request of Node.js validates all but the simplest calls, for which it would cost more than the rest. */
 
 import { findRandomBoundary, replaceInBytes } from "../../nodejs/fetch/form-boundary.ts";
+import type { Code } from "../../nodejs/modules/code.ts";
 
 /** A request as the page has described it. A redirect changes a copy. */
 export interface Call
@@ -14,7 +15,12 @@ export interface Call
   readonly signal: AbortSignal | undefined;
   /** Called outside any task, whenever the whole request has been handed to a connection. */
   readonly onSent?: (() => void) | undefined;
+  /** If a service worker passes on the request of a page: the version of that page. */
+  readonly pageVersion?: Code | undefined;
 }
+
+/** For the request of a fetch event and for its copies: the version of the page that has made it. */
+export const pageVersions: WeakMap<object, Code | undefined> = new WeakMap();
 
 const defaults = {
   cache: "default",
@@ -71,7 +77,13 @@ export function readCall(input: URL | Request, given: RequestInit | null | undef
   // The signal of the copy follows the page's own only until the copy is collected as garbage.
   const signal = (init.signal === undefined && input instanceof Request ? input.signal : init.signal) ?? undefined;
   const options = { method, cache, credentials, keepalive, mode, redirect, referrer, referrerPolicy, signal };
-  const call = { ...options, url: new URL(request.url), headers: allowed(request.headers), body: undefined };
+  const call = {
+    ...options,
+    url: new URL(request.url),
+    headers: allowed(request.headers),
+    body: undefined,
+    pageVersion: pageVersions.get(input),
+  };
   return request.body === null ? [call] : [call, request];
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { standingFor } from "../../nodejs/builtins/like.ts";
+import { pageVersions } from "./call.ts";
 
 /** Gives `request` a signal that is aborted with `source`, for as long as that exists. */
 function follow(request: Request, source: AbortSignal | null | undefined): Request {
@@ -21,11 +22,14 @@ export function createRequestClass(absolute: (input: unknown) => URL | Request):
   class PageRequest extends Base {
     constructor(input: unknown, init?: RequestInit) {
       super(absolute(input), init);
+      if (input instanceof Request) pageVersions.set(this, pageVersions.get(input));
       follow(this as unknown as Request, init?.signal === undefined && input instanceof Request ? input.signal : init?.signal);
     }
 
     clone(this: Request): Request {
-      return follow(Object.setPrototypeOf(Request.prototype.clone.call(this), PageRequest.prototype), this.signal);
+      const copy: Request = Object.setPrototypeOf(Request.prototype.clone.call(this), PageRequest.prototype);
+      pageVersions.set(copy, pageVersions.get(this));
+      return follow(copy, this.signal);
     }
   }
   return standingFor(Request, Object.defineProperty(PageRequest, "name", { value: "Request" }));

@@ -53,8 +53,8 @@ export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deploymen
 }
 
 /**
- * A service worker has got a request for this URL from a page of the version `code`. The worker's call of `fetch` does not say whose request it
- * passes on, so that version counts until the returned function is called.
+ * A service worker has got a request for this URL from a page of the version `code`. If the worker fetches the URL, and not the event's
+ * request, nothing says for which page it does so. Then that version counts until the returned function is called.
  */
 export function noteRequester(proc: AppProcess, url: URL, code: Code): () => void {
   const open = sites.get(proc)?.requesters.getOrInsert(url.pathname, []) ?? [];
@@ -83,10 +83,10 @@ function findFile(code: Code, pathname: string): { readonly path: string; readon
 }
 
 /** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
-export function siteFileAt(scope: Scope, url: URL): Buffer | undefined {
+export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer | undefined {
   const site = sites.get(scope.app);
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
-  const open = site.requesters.get(url.pathname) ?? [];
+  const open = pageVersion === undefined ? (site.requesters.get(url.pathname) ?? []) : [pageVersion];
   const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
   return served.find((one) => one !== undefined)?.found.bytes;
 }
@@ -130,11 +130,12 @@ function reportMissing(scope: Scope, url: URL): boolean {
 }
 
 /** Undefined if the request is one for the network. The promise rejects with the reason of the call's signal. */
-export function fetchSiteFile(scope: NetworkScope, { url, method, headers, signal }: Call): Promise<Response> | undefined {
+export function fetchSiteFile(scope: NetworkScope, call: Call): Promise<Response> | undefined {
+  const { url, method, headers, signal } = call;
   if (method !== "GET" && method !== "HEAD") return undefined;
   // A page that is only a script has no HTML, and its server need not have a route for it.
   const isPage = headers["accept"] === acceptOfNavigation && url.origin === scope.url.origin;
-  const bytes = siteFileAt(scope, url) ?? (isPage ? Buffer.from("<!doctype html>") : undefined);
+  const bytes = siteFileAt(scope, url, call.pageVersion) ?? (isPage ? Buffer.from("<!doctype html>") : undefined);
   if (bytes === undefined && !reportMissing(scope, url)) return undefined;
   const feed = new BodyFeed(scope, signal);
   const body = new Body(feed);

@@ -6,7 +6,7 @@
  */
 
 import { Body, BodyFeed, wholeBody } from "../../network/body.ts";
-import { type Call, navigationTo } from "../../network/call.ts";
+import { type Call, navigationTo, pageVersions } from "../../network/call.ts";
 import type { Send } from "../../network/fetch.ts";
 import { createResponse, headOf, makeImmutable, type ResponseHead, takeWholeBody } from "../../network/response.ts";
 import { noteRequester } from "../../network/site-files.ts";
@@ -23,18 +23,19 @@ type Result = { readonly head: ResponseHead; readonly body: Body | undefined } |
 const maxRedirects = 20;
 
 /** A worker cannot change the request of an event, nor a clone of it. `fixed`: the fields that no constructor accepts. */
-function sealed(request: Request, fixed: object): Request {
+function sealed(request: Request, fixed: object, pageVersion: Call["pageVersion"]): Request {
+  pageVersions.set(request, pageVersion);
   makeImmutable(request.headers);
-  const clone = (): Request => sealed(Request.prototype.clone.call(request), fixed);
+  const clone = (): Request => sealed(Request.prototype.clone.call(request), fixed, pageVersion);
   for (const [name, value] of Object.entries({ ...fixed, clone }))
     Object.defineProperty(request, name, { value, writable: true, configurable: true });
   return request;
 }
 
-function requestOf({ url, headers, body, signal: _, onSent: __, ...options }: Call): Request {
+function requestOf({ url, headers, body, signal: _, onSent: __, pageVersion, ...options }: Call): Request {
   const init = { ...options, headers: { accept: "*/*", ...headers }, body: body ?? null };
-  if (options.mode !== "navigate") return sealed(new Request(url, init), {});
-  return sealed(new Request(url, { ...init, mode: "same-origin" }), { mode: "navigate", destination: "document" });
+  if (options.mode !== "navigate") return sealed(new Request(url, init), {}, pageVersion);
+  return sealed(new Request(url, { ...init, mode: "same-origin" }), { mode: "navigate", destination: "document" }, pageVersion);
 }
 
 /** One fetch event. */
@@ -47,7 +48,7 @@ class Attempt {
   constructor(client: Client, version: ServiceVersion, call: Call, onResult: (result: Result) => void) {
     this.client = client;
     this.version = version;
-    this.call = call;
+    this.call = { ...call, pageVersion: client.load.site };
     this.onResult = onResult;
   }
 

@@ -131,10 +131,10 @@ test.each(["shop", "admin"])(
   },
 );
 
-async function runWithDeletedFile(delayMs) {
+async function runWithDeletedFile(delayMs, argument) {
   const page = `${register} setInterval(() => fetch("/gone.txt").then((one) => one.text(), () => "missing").then(console.log), 1000);`;
   const worker = `oninstall = () => skipWaiting(); onactivate = () => clients.claim();
-    onfetch = (event) => event.respondWith(new Promise((done) => setTimeout(done, ${delayMs})).then(() => fetch(event.request)));`;
+    onfetch = (event) => event.respondWith(new Promise((done) => setTimeout(done, ${delayMs})).then(() => fetch(${argument})));`;
   const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
   const files = {
@@ -146,14 +146,19 @@ async function runWithDeletedFile(delayMs) {
   return runPage({ page, files, faults, scenario, forMs: 9_000 });
 }
 
-test("a deleted file is served to an old tab through a new worker, but not to a new tab", async () => {
-  const { lines } = await runWithDeletedFile(0);
+test.each([
+  ["event.request.url", 0],
+  ["event.request", 950],
+  ["event.request.clone()", 950],
+  ["new Request(event.request)", 950],
+])("a new worker that fetches %s gets a deleted file for an old tab, but not for a new tab", async (argument, delayMs) => {
+  const { lines } = await runWithDeletedFile(delayMs, argument);
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
-  expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^old old( missing)+$/);
+  expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^(old )+(missing ?){3,}$/);
 });
 
 test("an old tab gets a deleted file while the worker also handles a new tab's request for it", async () => {
-  const { lines } = await runWithDeletedFile(950);
+  const { lines } = await runWithDeletedFile(950, "event.request.url");
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
 });
 
