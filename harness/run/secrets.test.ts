@@ -32,12 +32,12 @@ it("restores a route that is secret as a whole", () => {
   expect(restored.explicit.plan).toEqual(plan);
 });
 
-it.each(["* /hooks/k3x9q7w2z8", "post /hooks/k3x9q7w2z8.json", "hooks/k3x9q7w2z8"])(
+it.each(["* /hooks/k3x9q7w2z8", "post /hooks/k3x9q7w2z8.json", "hooks/k3x9q7w2z8", "/hooks/shop-k3x9q7w2z8"])(
   "masks the key of the route %s",
   (webhooks) => {
     const { all, given } = maskingOf([{ webhooks }]);
     expect(all.mask("got the key k3x9q7w2z8")).toBe("got the key $webhooks");
-    expect(given.refer("POST /hooks/k3x9q7w2z8")).toContain("{{secret:webhooks.route-");
+    expect(given.refer("POST /k3x9q7w2z8")).toContain("{{secret:webhooks.route-");
   },
 );
 

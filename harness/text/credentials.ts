@@ -85,7 +85,7 @@ const namesKeyOfMap = (name: string): boolean => /(?:^|\.)keys?$/.test(name);
  */
 export function keysInRoute(name: string, text: string): string[] {
   if (name !== "webhooks" && !/^[A-Z]+ \//.test(text)) return [];
-  const words = (text.match(/[\w-]{8,}/g) ?? []).filter(looksGenerated);
+  const words = [/[\w-]{8,}/g, /[a-z\d]{8,}/gi].flatMap((word) => text.match(word) ?? []).filter(looksGenerated);
   const segments = text.split("/").slice(1).filter(looksGenerated);
   return words.length === 0 ? [] : [...new Set([...segments, ...words])];
 }
@@ -93,10 +93,10 @@ export function keysInRoute(name: string, text: string): string[] {
 /** Whether this setting holds a credential as its whole value. */
 export function isCredential(name: string, text: string): boolean {
   if (hasCredentialShape(text)) return true;
+  if (name === "webhooks" && !text.includes("://")) return keysInRoute(name, text).length > 0;
   const kind = kindOfName(name);
   if (kind === undefined || !mayBePassword(text)) return false;
   if (/^\w+:\/\//.test(text)) return /hook/i.test(name);
-  if (name === "webhooks") return keysInRoute(name, text).length > 0;
   if (kind === "credential" || looksGenerated(text)) return true;
   return kind === "key" && text.length >= 12 && !namesKeyOfMap(name);
 }
