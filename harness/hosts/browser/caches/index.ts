@@ -2,8 +2,10 @@
 
 import { type Content, textContent } from "../../../sim/model/contents.ts";
 import { failureBehind, isOwnAbort, markError } from "../../nodejs/fault-errors.ts";
+import { pageVersions } from "../network/call.ts";
 import type { PageFetch } from "../network/fetch.ts";
 import { createCachedResponse, headOf } from "../network/response.ts";
+import { hashedFileAt } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import { type CachedRequest, type Entry, matches, OriginCaches, type QueryOptions, StoredCache, variedNames } from "./entries.ts";
 
@@ -27,8 +29,10 @@ class Access {
   }
 
   requestOf(input: unknown): CachedRequest {
-    if (input instanceof Request) return { url: input.url, method: input.method, headers: Object.fromEntries(input.headers) };
-    return { url: new URL(String(input), this.load.url).href, method: "GET", headers: {} };
+    const given = input instanceof Request ? input : undefined;
+    const url = new URL(given?.url ?? String(input), this.load.url);
+    const file = hashedFileAt(this.load, url, given && pageVersions.get(given));
+    return { url: url.href, method: given?.method ?? "GET", headers: Object.fromEntries(given?.headers ?? []), file };
   }
 
   async perform<T>(work: () => T): Promise<T> {
@@ -114,7 +118,11 @@ class Cache {
   }
 
   async keys(input?: unknown, options?: Options): Promise<Request[]> {
-    return (await this.#find(input, options)).map(({ request: { url, headers } }) => new Request(url, { headers }));
+    return (await this.#find(input, options)).map(({ request: { url, headers, file } }) => {
+      const request = new Request(url, { headers });
+      pageVersions.set(request, file?.version);
+      return request;
+    });
   }
 
   async put(input: unknown, response: unknown): Promise<void> {

@@ -19,7 +19,7 @@ export interface Call
   readonly pageVersion?: Code | undefined;
 }
 
-/** For the request of a fetch event and for its copies: the version of the page that has made it. */
+/** For the request of a fetch event, for a key of a cache, and for their copies: the version of the page that has made the request. */
 export const pageVersions: WeakMap<object, Code | undefined> = new WeakMap();
 
 const defaults = {

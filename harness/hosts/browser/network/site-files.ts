@@ -14,7 +14,7 @@ import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
-import type { Deployment } from "../deployment.ts";
+import { type Deployment, isBesideModule, type Served } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
 import { createResponse } from "./response.ts";
@@ -72,7 +72,12 @@ type Scope = Pick<NetworkScope, "app" | "url">;
 const pathOf = (scope: Scope, url: URL): string | undefined =>
   url.origin === scope.url.origin ? pathOfUrl(url.pathname) : undefined;
 
-function findFile(code: Code, pathname: string): { readonly path: string; readonly bytes: Buffer } | undefined {
+export interface SiteFile {
+  readonly path: string;
+  readonly bytes: Buffer;
+}
+
+function findFile(code: Code, pathname: string): SiteFile | undefined {
   for (const path of [pathOfUrl(pathname) ?? [], pathsInSite(code.packed, pathname)].flat()) {
     const { entry, document } = code.packed;
     // The entry's path stands for its bundle.
@@ -82,13 +87,23 @@ function findFile(code: Code, pathname: string): { readonly path: string; readon
   return undefined;
 }
 
-/** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
-export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer | undefined {
+function servedAt(scope: Scope, url: URL, pageVersion: Code | undefined): Served<SiteFile> | undefined {
   const site = sites.get(scope.app);
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
   const open = pageVersion === undefined ? (site.requesters.get(url.pathname) ?? []) : [pageVersion];
   const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
-  return served.find((one) => one !== undefined)?.found.bytes;
+  return served.find((one) => one !== undefined);
+}
+
+/** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
+export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer | undefined {
+  return servedAt(scope, url, pageVersion)?.found.bytes;
+}
+
+/** The file at this URL, if a bundler would put a hash of its bytes into the URL. */
+export function hashedFileAt(scope: Scope, url: URL, pageVersion: Code | undefined): Served<SiteFile> | undefined {
+  const served = pathOf(scope, url) === undefined ? undefined : servedAt(scope, url, pageVersion);
+  return served !== undefined && isBesideModule(served.version, url.pathname) ? served : undefined;
 }
 
 const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();
