@@ -92,7 +92,7 @@ describe("seedquake diff", () => {
   it("shows where the mutant diverges from the correct protocol, and how both runs end", async () => {
     const { status, out } = await seedquake("diff", nap, "--seed", "2");
     expect(status).toBe(1);
-    expect(out).toMatch(/^nap\.article, seed 2: .* \d+ records.* \d+\.\d+ ms:\n {2}right {2,}.*\n {2}setnx-expire-del {2}/);
+    expect(out).toMatch(/^nap\.article, seed 2: .* \d+ records.* \d+\.\d+ ms:\n {2}correct {2,}.*\n {2}setnx-expire-del {2}/);
     expect(out).toContain("\ncaused by");
     expect(readFileSync(join(folder, "reports", "diff-nap.article-2", "diff.txt"), "utf8")).toContain("in the end\n");
   });
