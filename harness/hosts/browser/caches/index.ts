@@ -2,8 +2,8 @@
 
 import { type Content, textContent } from "../../../sim/model/contents.ts";
 import { failureBehind, isOwnAbort, markError } from "../../nodejs/fault-errors.ts";
-import { pageVersions } from "../network/call.ts";
 import type { PageFetch } from "../network/fetch.ts";
+import { pageVersions } from "../network/requesters.ts";
 import { createCachedResponse, headOf } from "../network/response.ts";
 import { hashedFileAt } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";

@@ -17,6 +17,7 @@ import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
 import { type Deployment, isBesideModule, type Served } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
+import { Requesters } from "./requesters.ts";
 import { createResponse } from "./response.ts";
 import type { NetworkScope } from "./scope.ts";
 
@@ -39,8 +40,7 @@ export const contentTypeOf = (name: string): string | undefined => contentTypes[
 interface Site {
   readonly code: Code;
   readonly deployment: Deployment;
-  /** For a service worker, by the path of a URL: the versions of the pages whose requests for it are open, the latest first. */
-  readonly requesters: Map<string, Code[]>;
+  readonly requesters: Requesters;
   /** By the path of each URL that was made from `import.meta.url`: the line that made it. */
   readonly lines: Map<string, string | undefined>;
 }
@@ -49,18 +49,11 @@ const sites = new WeakMap<AppProcess, Site>();
 
 /** Lets a process fetch the files of the project that `code` comes from. */
 export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deployment): void {
-  sites.set(proc, { code, deployment, requesters: new Map(), lines: new Map() });
+  sites.set(proc, { code, deployment, requesters: new Requesters(), lines: new Map() });
 }
 
-/**
- * A service worker has got a request for this URL from a page of the version `code`. If the worker fetches the URL, and not the event's
- * request, nothing says for which page it does so. Then that version counts until the returned function is called.
- */
-export function noteRequester(proc: AppProcess, url: URL, code: Code): () => void {
-  const open = sites.get(proc)?.requesters.getOrInsert(url.pathname, []) ?? [];
-  open.unshift(code);
-  return () => void open.splice(open.lastIndexOf(code), 1);
-}
+/** The fetch events of the service worker that is this process. */
+export const requestersOf = (proc: AppProcess): Requesters => sites.get(proc)!.requesters;
 
 /** The running line has made this URL from `import.meta.url`. */
 export function noteFileUrl(proc: AppProcess, url: URL): void {
@@ -90,7 +83,7 @@ function findFile(code: Code, pathname: string): SiteFile | undefined {
 function servedAt(scope: Scope, url: URL, pageVersion: Code | undefined): Served<SiteFile> | undefined {
   const site = sites.get(scope.app);
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
-  const open = pageVersion === undefined ? (site.requesters.get(url.pathname) ?? []) : [pageVersion];
+  const open = pageVersion === undefined ? site.requesters.of(url.pathname) : [pageVersion];
   const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
   return served.find((one) => one !== undefined);
 }

@@ -6,10 +6,11 @@
  */
 
 import { Body, BodyFeed, wholeBody } from "../../network/body.ts";
-import { type Call, navigationTo, pageVersions } from "../../network/call.ts";
+import { type Call, navigationTo } from "../../network/call.ts";
 import type { Send } from "../../network/fetch.ts";
+import { pageVersions } from "../../network/requesters.ts";
 import { createResponse, headOf, makeImmutable, type ResponseHead, takeWholeBody } from "../../network/response.ts";
-import { noteRequester } from "../../network/site-files.ts";
+import { requestersOf } from "../../network/site-files.ts";
 import { redirectOf } from "../../network/transfer.ts";
 import type { WorkerScope } from "../load.ts";
 import { responseTo, serviceEvents } from "./events.ts";
@@ -61,8 +62,10 @@ class Attempt {
     let forgetRequester: (() => void) | undefined;
     this.version.fire({
       describe: () => `${what} ${url.pathname} from ${client.load.id}${isRetry ? " again" : ""}`,
-      create({ load }) {
-        forgetRequester = noteRequester(load.app, url, client.load.site!);
+      around({ load }, dispatch) {
+        forgetRequester = requestersOf(load.app).during(url.pathname, client.load.site!, dispatch);
+      },
+      create() {
         const handled = new Promise<void>((resolve, reject) => {
           settleHandled = (isHandled) => (isHandled ? resolve() : reject(new DOMException("The fetch failed.", "NetworkError")));
         });

@@ -131,10 +131,10 @@ test.each(["shop", "admin"])(
   },
 );
 
-async function runWithDeletedFile(delayMs, argument) {
+async function runWithDeletedFile(response) {
   const page = `${register} setInterval(() => fetch("/gone.txt").then((one) => one.text(), () => "missing").then(console.log), 1000);`;
   const worker = `oninstall = () => skipWaiting(); onactivate = () => clients.claim();
-    onfetch = (event) => event.respondWith(new Promise((done) => setTimeout(done, ${delayMs})).then(() => fetch(${argument})));`;
+    onfetch = (event) => event.respondWith(${response});`;
   const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
   const files = {
@@ -148,17 +148,30 @@ async function runWithDeletedFile(delayMs, argument) {
 
 test.each([
   ["event.request.url", 0],
+  ["event.request.url", 950],
   ["event.request", 950],
   ["event.request.clone()", 950],
   ["new Request(event.request)", 950],
 ])("a new worker that fetches %s gets a deleted file for an old tab, but not for a new tab", async (argument, delayMs) => {
-  const { lines } = await runWithDeletedFile(delayMs, argument);
+  const { lines } = await runWithDeletedFile(
+    `new Promise((done) => setTimeout(done, ${delayMs})).then(() => fetch(${argument}))`,
+  );
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
   expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^(old )+(missing ?){3,}$/);
 });
 
-test("an old tab gets a deleted file while the worker also handles a new tab's request for it", async () => {
-  const { lines } = await runWithDeletedFile(950, "event.request.url");
+test("the callback of a timer continues the request of its page", async () => {
+  const { lines } = await runWithDeletedFile("new Promise((done) => setTimeout(() => done(fetch(event.request.url)), 950))");
+  expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
+  expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^(old )+(missing ?){3,}$/);
+});
+
+test("an old tab gets a deleted file that the worker fetches in the listener of another event", async () => {
+  const { lines } = await runWithDeletedFile(`new Promise((done) => {
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = () => done(fetch(event.request.url));
+    setTimeout(() => port2.postMessage(0), 950);
+  })`);
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
 });
 

@@ -29,6 +29,8 @@ export interface Delivery {
   describe(): string;
   /** Called in the worker. */
   create(scope: WorkerScope): Event;
+  /** Called in the worker, and must call `dispatch` at once. */
+  around?(scope: WorkerScope, dispatch: () => void): void;
   afterDispatch?(scope: WorkerScope, event: Event): void;
   /** What follows if it is rejected, as the end of a sentence. */
   readonly consequence?: string;
@@ -154,7 +156,9 @@ export class ServiceVersion {
       }
       end(rejection === undefined ? "fulfilled" : "rejected");
     };
-    dispatchExtendable(scope, event, () => delivery.afterDispatch?.(scope, event), onEnd);
+    const dispatch = (): void => dispatchExtendable(scope, event, () => delivery.afterDispatch?.(scope, event), onEnd);
+    if (delivery.around === undefined) dispatch();
+    else delivery.around(scope, dispatch);
   }
 
   /** Counts an event as unfinished until the result is called, or the thread ends. */
