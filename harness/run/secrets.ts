@@ -135,7 +135,7 @@ export function withSecrets(scenario: Scenario, catalogue: Catalogue): Scenario 
   const secrets = secretsOf(scenario, catalogue).given;
   const onMissing = (id: string): never => {
     throw new SecretError(
-      `${scenario.file}: the plan refers to {{secret:${id}}}, but that value is in no env file, HAR file, setting or variable of the environment; restore it there, or replace the reference with the value`,
+      `${scenario.file}: the plan refers to {{secret:${id}}}, but that value is in no env file, HAR file, setting or variable of the environment; restore it there, at its former position if it is in a list, or replace the reference with the value`,
       "unknown-name",
     );
   };

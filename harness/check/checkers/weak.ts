@@ -22,6 +22,7 @@ function converges(kind: ReplicatedType, describe: Describe, lastReads = oneRead
   const demands = "After the settle time, all replicas return the same value, which includes every acknowledged update.";
   const needs: Checker["needs"] = {
     what: "a last read that succeeded",
+    otherwise: "lost writes would pass. A server whose disk was damaged is not read",
     isIn: ({ history }) => history.some(isSuccessfulLastRead),
   };
   const checker = anomalyChecker({ name: "converges", demands, lastReads, needs }, describe, (recording) => {
