@@ -88,10 +88,10 @@ function originOf(source: Source, place: Place): Source | undefined {
  */
 export function withReferences(text: string, scenario: Scenario, mask: Mask, pathOf = (path: string): string => path): string {
   if (mask(text) === text) return text;
+  // An explicit scenario has forgotten its case, which matters if the cases have different values.
+  const cases = isFile(scenario.file) ? casesIn(scenario.file).map(({ name }) => ({ file: scenario.file, case: name })) : [];
   return replaceSettings(text, (value, place) => {
     if (mask(value) === value) return undefined;
-    // An explicit scenario has forgotten its case, which matters if the cases have different values.
-    const cases = isFile(scenario.file) ? casesIn(scenario.file).map(({ name }) => ({ file: scenario.file, case: name })) : [];
     const origins = [scenario, ...cases].flatMap((source) => originOf(source, place) ?? []);
     // Another value, such as a path or the name of a variable, has been translated, and is no literal secret of the scenario.
     const origin = origins.find((one) => String(findLeaf(one, place)) === value);
