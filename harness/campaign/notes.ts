@@ -7,7 +7,7 @@ import type { Run } from "../run/run.ts";
 import { isFromOtherEdition } from "../scenario/stored/edition.ts";
 import { definedFields, unlessEmpty } from "../text/fields.ts";
 import { listed, notTested, withoutLevel } from "../text/notes.ts";
-import type { Scenario } from "../worlds/scenario.ts";
+import { askedRole, type Scenario } from "../worlds/scenario.ts";
 import type { Campaign, Outcome } from "./campaign.ts";
 import { campaignKindOf } from "./kinds.ts";
 import { unaskedNotes } from "./requests.ts";
@@ -68,7 +68,7 @@ function extentNotes({ limits, longestOutageUs }: Scenario, { metrics: { extent 
 /** What the search of a workload cannot try on this system. */
 function searchGaps({ scenario, workload, world }: Prepared): readonly string[] {
   const { servers, policy } = scenario;
-  const role = policy.role ?? servers[0]!.role;
+  const role = askedRole({ servers, policy })!;
   const nodes = servers.filter((server) => server.role === role).length;
   const can = world.policy.usesRealTime ? onRealProcesses : inSimulation;
   return workload.searchGaps?.(scenario.workload.settings, { can, role, nodes }) ?? [];

@@ -3,7 +3,7 @@
 import { formatLink } from "../faults/links.ts";
 import { Chance } from "../planner/common/chance.ts";
 import { replacesFaults } from "../planner/index.ts";
-import type { Plan } from "../worlds/scenario.ts";
+import { askedRole, type Plan } from "../worlds/scenario.ts";
 import type { Prepared } from "./prepared.ts";
 import { enumerates, strategyOf } from "./seeds.ts";
 
@@ -18,7 +18,7 @@ export function aimOperations({ scenario, workload, faults }: Prepared, plan: Pl
   const { clients, servers, policy } = scenario;
   if (!faults.has("bias") || clients.length < 2 || !chance.odds(60)) return { ...plan, operations };
   // The slowest delays differ least, so requests that are sent together arrive together, and meet in a window of microseconds.
-  const asked = servers.filter(({ role }) => role === (policy.role ?? servers[0]!.role));
+  const asked = servers.filter(({ role }) => role === askedRole({ servers, policy }));
   const ways = clients.flatMap((client) =>
     asked.flatMap(({ id }) => [
       { from: client, to: id },

@@ -7,7 +7,7 @@ import { defaultExercisedPpm } from "../check/coverage.ts";
 import type { Options as UpgradeOptions } from "../faults/upgrade.ts";
 import type { Version } from "../sim/model/rollout.ts";
 import { scriptDriver } from "../worlds/drivers/script.ts";
-import type { Plan, Scenario } from "../worlds/scenario.ts";
+import { askedRole, type Plan, type Scenario } from "../worlds/scenario.ts";
 import type { DriverFactory } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";
 
@@ -70,7 +70,7 @@ export function upgradeReruns(
   return {
     isAlone: old!.only !== undefined,
     steps: Math.min(maxSteps, old!.migrated.length + passes * (servers.length - old!.services.length)),
-    servers: servers.filter(({ role }) => role === (policy.role ?? servers[0]!.role)).length,
+    servers: servers.filter(({ role }) => role === askedRole({ servers, policy })).length,
     exercisedPpm: require.exercisedPpm ?? defaultExercisedPpm,
     alone: (version) => rerunsOf(withOnly(prepared, version)),
     runAlone(version, script, seed) {

@@ -9,7 +9,7 @@ import { definedFields } from "../text/fields.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import type { Workload } from "../workloads/workload.ts";
-import { fullName, type Scenario, type ScenarioHead, type ScenarioName } from "../worlds/scenario.ts";
+import { askedRole, fullName, type Scenario, type ScenarioHead, type ScenarioName } from "../worlds/scenario.ts";
 import { type System, transportOf, type World } from "../worlds/world.ts";
 import { type Variant, variants } from "./cases.ts";
 import { type Catalogue, clusterOf, workloadOf, worldOf } from "./catalogue.ts";
@@ -524,7 +524,7 @@ function viaNotes({ plan = [] }: ScenarioFile, system: System, { servers, policy
   const named = servers.filter(({ id }) => plan.some(({ via }) => via === id));
   if (named.length > 0 && worldOf(system).nodeKind !== "machines")
     return ["`via` has no effect, because it applies only to an app; these clients choose their servers by `clients.target`"];
-  const asked = policy.role ?? servers[0]?.role;
+  const asked = askedRole({ servers, policy });
   return named
     .filter(({ role }) => role !== asked)
     .map(({ id }) => `\`via: ${id}\` has no effect, because clients are given only servers of the role ${asked}`);

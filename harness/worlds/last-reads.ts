@@ -6,9 +6,10 @@ import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";
 import { latePauseUs } from "./final-requests.ts";
+import { askedRole } from "./scenario.ts";
 import { type Failures, retryPauseUs } from "./servers/retry-pauses.ts";
 import { noteExpiry } from "./servers/short-wait.ts";
-import type { Setup } from "./world.ts";
+import { askedServers, type Setup } from "./world.ts";
 
 /** A protocol may serve reads on some servers only. After this many failures, a client of a protocol chooses the server itself. */
 const maxDirectedTries = 3;
@@ -95,8 +96,8 @@ export function makeLastReads(
 
 /** The servers that the clients read. */
 function replicasOf({ scenario }: Setup, cluster: Cluster, { standbys }: LastReadOptions): readonly NodeId[] {
-  const role = scenario.policy.role ?? scenario.servers[0]?.role;
-  const initial = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
+  const role = askedRole(scenario);
+  const initial = askedServers(scenario);
   const servers = (role === scenario.membership ? cluster.operator?.members : undefined) ?? initial;
   return servers.filter((id) => !cluster.isGone(id) && !cluster.damagedServers.has(id) && !standbys.includes(id));
 }

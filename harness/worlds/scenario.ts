@@ -544,3 +544,8 @@ export interface Findings {
   /** Only in a run with `timing`. */
   takeover?: Takeover;
 }
+
+/** The role whose servers take the requests of clients. */
+export function askedRole({ servers, policy }: Pick<Scenario, "servers" | "policy">): string | undefined {
+  return policy.role ?? servers[0]?.role;
+}

@@ -13,7 +13,7 @@ import type { Consent, StartProblem } from "./consent.ts";
 import type { DrivenRun } from "./drivers/driven-run.ts";
 import { type Policy, policies } from "./policy.ts";
 import type { PurposeOptions } from "./purpose.ts";
-import type { Findings, OldVersion, Plan, Scenario } from "./scenario.ts";
+import { askedRole, type Findings, type OldVersion, type Plan, type Scenario } from "./scenario.ts";
 import type { ServerOptions, ServerSetup, ServerSystem, ServerWorld } from "./servers/world.ts";
 
 /** See `OldVersion`. */
@@ -177,7 +177,7 @@ export function memberCount({ servers }: Scenario): number {
 
 /** The initial members of the role that takes the requests. */
 export function askedServers({ servers, policy }: Pick<Scenario, "servers" | "policy">): readonly NodeId[] {
-  const asked = policy.role ?? servers[0]?.role;
+  const asked = askedRole({ servers, policy });
   return servers.filter(({ role, spare }) => role === asked && spare !== true).map(({ id }) => id);
 }
 

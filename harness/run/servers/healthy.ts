@@ -3,7 +3,7 @@
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Healthy } from "../../sim/servers/health.ts";
 import { forReason } from "../../worlds/reasons.ts";
-import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import { askedRole, type Plan, type Scenario } from "../../worlds/scenario.ts";
 import { startOf } from "../../worlds/servers/first-start.ts";
 import type { World, WorldOptions } from "../../worlds/world.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "../prepared.ts";
@@ -21,7 +21,7 @@ const known = new WeakMap<World, Map<string, Healthy | undefined>>();
 export function needsDescription({ scenario, world, workload }: Prepared): boolean {
   const { describes } = world.policy;
   if (describes === "never" || workload.script !== undefined) return false;
-  const asked = scenario.policy.role ?? scenario.servers[0]!.role;
+  const asked = askedRole(scenario);
   return describes === "always" || scenario.servers.filter(({ role }) => role === asked).length > 1;
 }
 

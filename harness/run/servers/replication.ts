@@ -9,8 +9,9 @@ import { measureService } from "../../planner/servers/reactive/measure-service.t
 import type { NodeId } from "../../protocol.ts";
 import type { Healthy } from "../../sim/servers/health.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
-import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import type { Plan } from "../../worlds/scenario.ts";
 import type { Stage } from "../../worlds/servers/stage.ts";
+import { askedServers } from "../../worlds/world.ts";
 import type { Prepared } from "../prepared.ts";
 import { clientFactsOf } from "./client-facts.ts";
 
@@ -41,11 +42,6 @@ function storesAmong(nodes: readonly NodeId[], { kinds }: EventCounts): NodeId[]
     nodes.filter((node) => kinds.some(({ what, at }) => what === action && at.has(node)));
   const syncing = thatDo("sync");
   return syncing.length > 0 ? syncing : thatDo("write");
-}
-
-function askedServers({ policy, servers }: Scenario): NodeId[] {
-  const role = policy.role ?? servers[0]!.role;
-  return servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : []));
 }
 
 /** The scenario must have `services`. Its own requests are used, since an app's `operate` may choose a URL by their keys. */

@@ -6,7 +6,7 @@ import type { Interruption, Script, ScriptedRun } from "../../check/checkers/rer
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../sim/index.ts";
 import type { ClusterListener } from "../../sim/listeners.ts";
-import type { Setup } from "../world.ts";
+import { askedServers, type Setup } from "../world.ts";
 import { type Interleaver, Schedule } from "./schedule.ts";
 
 export interface Direction {
@@ -32,8 +32,7 @@ const stopped = Symbol("stopped");
 /** Undefined if the run ended before the script. */
 export function playScript({ scenario }: Setup, cluster: Cluster, script: Script, direction: Direction): Settled | undefined {
   const { healAtUs, instruments } = direction;
-  const role = scenario.policy.role ?? scenario.servers[0]?.role;
-  const servers = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
+  const servers = askedServers(scenario);
   const ended = new Map<string, ClientOperation>();
   const awaited = new Set<string>();
   const interruptions: Interruption[] = [];

@@ -7,7 +7,7 @@ import type { PortScan } from "../../../sim/servers/port-scan.ts";
 import type { HealthyStatuses } from "../../../sim/servers/roles.ts";
 import { type FoundApi, hasClass, type Reply, type TriedUrl, type UrlScan } from "../../../sim/servers/url-scan.ts";
 import { shortened } from "../../../text/data.ts";
-import type { Setup } from "../../../worlds/world.ts";
+import { askedServers, type Setup } from "../../../worlds/world.ts";
 import type { Operation, RunInfo } from "../../common/define.ts";
 import type { Segment } from "../../machine/network/tcp.ts";
 import { recordObservation } from "../../machine/observed.ts";
@@ -201,9 +201,7 @@ export class StatusRun {
   }
 
   private get askedServers(): readonly NodeId[] {
-    const { servers, policy } = this.options.setup.scenario;
-    const role = policy.role ?? servers[0]!.role;
-    return servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : []));
+    return askedServers(this.options.setup.scenario);
   }
 
   private askerOf(client: ClientProcess): AskStatus {

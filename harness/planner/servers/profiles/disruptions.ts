@@ -9,7 +9,7 @@ import {
 } from "../../../check/servers/disruptions.ts";
 import { linuxTimeoutUs } from "../../../sim/servers/health.ts";
 import { routineNames } from "../../../workloads/servers/maintenance.ts";
-import type { DisruptionPlan, Limit } from "../../../worlds/scenario.ts";
+import { askedRole, type DisruptionPlan, type Limit } from "../../../worlds/scenario.ts";
 import type { PlanContext } from "../../common/context.ts";
 import { multiplyOperations } from "../operations.ts";
 import { standardDisruptions } from "../reactive/disruptions/list.ts";
@@ -138,7 +138,7 @@ export function disruptions(draft: Draft): void {
   const runs = disruptionRuns(context, app);
   const makeUp = makeUpOf(runs, draft.seed);
   const index = makeUp?.index ?? turn % runs.length;
-  const role = scenario.policy.role ?? scenario.servers[0]!.role;
+  const role = askedRole(scenario);
   const losesServer = runs[index]!.includes("stays-down");
   const isTiming = index === 0 && replication?.untimed !== undefined;
   const isRepeat = makeUp === undefined && turn >= runs.length;

@@ -4,6 +4,7 @@ import type { Params, PlannedFault, PlannedMoment } from "../../../faults/fault.
 import type { NodeId } from "../../../protocol.ts";
 import type { BadResponse } from "../../../sim/servers/stubs.ts";
 import type { Plan, Scenario } from "../../../worlds/scenario.ts";
+import { askedServers } from "../../../worlds/world.ts";
 import type { Chance } from "../../common/chance.ts";
 import type { Step, Work } from "./steps.ts";
 
@@ -226,8 +227,7 @@ const columns: readonly Column[] = [
 
 /** A submit often writes twice, as to a table and a queue. This kills the servers that take submits after the first write, and at random times around later submits. */
 function killInSubmit({ scenario, work, durable }: AimContext): Aim[] {
-  const role = scenario.policy.role ?? scenario.servers[0]!.role;
-  const nodes = scenario.servers.flatMap(({ id, role: own, spare }) => (own === role && spare !== true ? id : []));
+  const nodes = askedServers(scenario);
   if (!nodes.every((node) => durable.includes(node))) return [];
   const generate = (chance: Chance, { operations }: Plan): AimedFault[] => {
     const submits = operations.filter(({ op }) => op.f === "submit");

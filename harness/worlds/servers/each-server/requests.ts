@@ -5,12 +5,12 @@ import type { ServerRequests } from "../../../check/servers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../../sim/index.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
-import type { Scenario } from "../../scenario.ts";
+import { askedRole, type Scenario } from "../../scenario.ts";
 
 /** Undefined if the clients' role has a single server, or the traffic of its clients is unknown. */
 export function countRequests({ servers, policy }: Scenario, { operations, routes }: Cluster): ServerRequests | undefined {
   if (!operations.some((operation) => routes.of(operation) !== undefined)) return undefined;
-  const role = policy.role ?? servers[0]!.role;
+  const role = askedRole({ servers, policy });
   const members = servers.filter((server) => server.role === role && server.spare !== true);
   if (members.length < 2) return undefined;
   const counts = new Map(members.map(({ id }) => [id, { workload: 0, final: 0 }]));
