@@ -142,7 +142,9 @@ class Cache {
     const [access, stored] = [this.#access, this.#stored];
     const [request, line] = [access.requestOf(input), access.load.sourceLine()];
     return access.perform(() => {
-      const wasThere = stored.delete(request, options ?? {});
+      // A URL that was read from a key, or stored earlier, does not say which version of a file it means.
+      const queries = input instanceof Request ? [request] : [request, { ...request, file: undefined }];
+      const wasThere = queries.some((query) => stored.delete(query, options ?? {}));
       if (wasThere)
         access.stateChange(stored.name, line, () => `deletes ${access.nameOf(request)} from`, [{ request, body: undefined }]);
       return wasThere;

@@ -8,7 +8,8 @@
  *     await ready; fetch(event.request.url)      promises and timers carry the version from the event's listener
  *     read.onsuccess = () => fetch(url)          the pages whose events for this path are unfinished, the latest first
  *
- * The last two apply only to the path of the event, so that the worker still gets its own files from its own version.
+ * The last two apply only to the path of a fetch event, and to the paths that a page's message contains. So the worker still gets its own files
+ * from its own version.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
@@ -17,39 +18,40 @@ import type { Code } from "../../nodejs/modules/code.ts";
 /** For the request of a fetch event, for a key of a cache, and for their copies: the version of the page that has made the request. */
 export const pageVersions: WeakMap<object, Code | undefined> = new WeakMap();
 
-interface Asked {
-  readonly worker: Requesters;
-  readonly path: string;
+/** The page that has caused an event. */
+export interface Requester {
   readonly version: Code;
+  /** Whether the page has given the worker a URL with this path. */
+  names(path: string): boolean;
 }
 
-/** The fetch event that the running code continues. */
-const current = new AsyncLocalStorage<Asked>();
+/** The requester of the event that the running code continues. */
+const current = new AsyncLocalStorage<{ readonly worker: Requesters; readonly requester: Requester }>();
 
-/** Returns a function that continues the same fetch event as the running code, if there is one. */
+/** Returns a function that continues the same event as the running code, if there is one. */
 export function continuingEvent(work: () => void): () => void {
-  const asked = current.getStore();
-  return asked === undefined ? work : () => current.run(asked, work);
+  const event = current.getStore();
+  return event === undefined ? work : () => current.run(event, work);
 }
 
-/** The fetch events of one worker. */
+/** The requesters of one worker's events. */
 export class Requesters {
-  private unfinished: readonly Asked[] = [];
+  private unfinished: readonly Requester[] = [];
 
-  /** `dispatch` calls the listeners for a request from a page of this version. Call the result when the event has ended. */
-  during(path: string, version: Code, dispatch: () => void): () => void {
-    const asked = { worker: this, path, version };
-    this.unfinished = [asked, ...this.unfinished];
-    current.run(asked, dispatch);
-    return () => {
-      this.unfinished = this.unfinished.filter((other) => other !== asked);
-    };
+  /** `dispatch` calls the listeners of the requester's event. */
+  begin(requester: Requester, dispatch: () => void): void {
+    this.unfinished = [requester, ...this.unfinished];
+    current.run({ worker: this, requester }, dispatch);
+  }
+
+  end(requester: Requester): void {
+    this.unfinished = this.unfinished.filter((other) => other !== requester);
   }
 
   /** The versions for which the running code may want this path. Empty if it is the worker's own request. */
   of(path: string): Code[] {
-    const asked = current.getStore();
-    const candidates = asked?.worker === this && asked.path === path ? [asked] : this.unfinished;
-    return candidates.filter((one) => one.path === path).map(({ version }) => version);
+    const event = current.getStore();
+    if (event?.worker === this && event.requester.names(path)) return [event.requester.version];
+    return this.unfinished.filter((requester) => requester.names(path)).map(({ version }) => version);
   }
 }

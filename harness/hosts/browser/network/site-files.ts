@@ -52,7 +52,7 @@ export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deploymen
   sites.set(proc, { code, deployment, requesters: new Requesters(), lines: new Map() });
 }
 
-/** The fetch events of the service worker that is this process. */
+/** `proc`: the process of a service worker. */
 export const requestersOf = (proc: AppProcess): Requesters => sites.get(proc)!.requesters;
 
 /** The running line has made this URL from `import.meta.url`. */

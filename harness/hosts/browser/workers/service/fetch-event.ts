@@ -10,7 +10,6 @@ import { type Call, navigationTo } from "../../network/call.ts";
 import type { Send } from "../../network/fetch.ts";
 import { pageVersions } from "../../network/requesters.ts";
 import { createResponse, headOf, makeImmutable, type ResponseHead, takeWholeBody } from "../../network/response.ts";
-import { requestersOf } from "../../network/site-files.ts";
 import { redirectOf } from "../../network/transfer.ts";
 import type { WorkerScope } from "../load.ts";
 import { responseTo, serviceEvents } from "./events.ts";
@@ -59,12 +58,9 @@ class Attempt {
     const isNavigation = call.mode === "navigate";
     const what = isNavigation ? "the navigation to" : `the request ${method}`;
     let settleHandled!: (isHandled: boolean) => void;
-    let forgetRequester: (() => void) | undefined;
     this.version.fire({
       describe: () => `${what} ${url.pathname} from ${client.load.id}${isRetry ? " again" : ""}`,
-      around({ load }, dispatch) {
-        forgetRequester = requestersOf(load.app).during(url.pathname, client.load.site!, dispatch);
-      },
+      requesterOf: () => ({ version: client.load.site!, names: (path) => path === url.pathname }),
       create() {
         const handled = new Promise<void>((resolve, reject) => {
           settleHandled = (isHandled) => (isHandled ? resolve() : reject(new DOMException("The fetch failed.", "NetworkError")));
@@ -79,7 +75,6 @@ class Attempt {
       },
       afterDispatch: (scope, event) => void this.respond(scope, event).then(settleHandled),
       onEnd: (outcome) => {
-        forgetRequester?.();
         if (outcome === "interrupted") this.settle("interrupted");
         if (outcome === "failed-start") this.settle("network");
       },

@@ -175,20 +175,41 @@ test("an old tab gets a deleted file that the worker fetches in the listener of 
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
 });
 
-test("a cache keeps the versions of a file beside a module apart, and each of its keys deletes one", async () => {
-  const page = `${register} const url = new URL("./data.txt", import.meta.url);
+test.each(["key", "key.url"])(
+  "a cache keeps the versions of a file beside a module apart, and each %s deletes one",
+  async (key) => {
+    const page = `${register} const url = new URL("./data.txt", import.meta.url);
     setInterval(async () => console.log(await (await fetch(url)).text()), 1000);
     setTimeout(async () => {
       const cache = await caches.open("files");
       const keys = await cache.keys();
-      for (const key of keys) await cache.delete(key);
+      for (const key of keys) await cache.delete(${key});
       console.log("entries:", keys.length, (await cache.keys()).length);
     }, 6250);`;
-  const worker = `onactivate = () => clients.claim();
+    const worker = `onactivate = () => clients.claim();
     onfetch = (event) => event.request.url.endsWith(".txt") && event.respondWith(caches.open("files").then(async (cache) => {
       if (!(await cache.match(event.request))) await cache.add(event.request);
       return cache.match(event.request);
     }));`;
+    const app = `import { defineApp } from "seedquake/app";
+    export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
+    const files = {
+      ...{ "test.app.js": app, "public/sw.js": worker, "data.txt": "new" },
+      ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
+      ...{ "old/public/sw.js": worker, "old/data.txt": "old" },
+    };
+    const [faults, scenario] = [[{ upgrade: ["tab"], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
+    const { lines } = await runPage({ page, files, faults, scenario, forMs: 8_000 });
+    expect(lines("tab").slice(0, 5)).toEqual(["old", "old", "new", "new", "new"]);
+    expect(lines("admin").slice(0, 7)).toEqual([...Array(6).fill("old"), "entries: 2 0"]);
+  },
+);
+
+test("an old worker caches the new file whose URL a new page has sent", async () => {
+  const page = `${register} const url = new URL("./data.txt", import.meta.url).href;
+    (await container.ready).active.postMessage({ urls: [url] });
+    setTimeout(async () => console.log(await (await caches.match(url))?.text()), 1000);`;
+  const worker = 'onmessage = (event) => event.waitUntil(caches.open("files").then((cache) => cache.addAll(event.data.urls)));';
   const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
   const files = {
@@ -197,9 +218,8 @@ test("a cache keeps the versions of a file beside a module apart, and each of it
     ...{ "old/public/sw.js": worker, "old/data.txt": "old" },
   };
   const [faults, scenario] = [[{ upgrade: ["tab"], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
-  const { lines } = await runPage({ page, files, faults, scenario, forMs: 8_000 });
-  expect(lines("tab").slice(0, 5)).toEqual(["old", "old", "new", "new", "new"]);
-  expect(lines("admin").slice(0, 7)).toEqual([...Array(6).fill("old"), "entries: 2 0"]);
+  const { lines } = await runPage({ page, files, faults, scenario, forMs: 5_000 });
+  expect(lines("tab").slice(0, 2)).toEqual(["old", "new"]);
 });
 
 test("an update still finds a script that the new version lacks", async () => {
