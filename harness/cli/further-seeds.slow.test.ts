@@ -1,5 +1,4 @@
 /** A baseline records seeds beyond those of its scenario, which tell a second bug from a shift of timing. */
-// @module-tag gate
 
 import { afterAll, beforeEach, expect, it } from "vitest";
 import { Repository } from "./contract/testing/project.ts";

@@ -1,5 +1,4 @@
-/** The gate is right after any history of commits. model.ts says what is right. */
-// @module-tag gate
+/** The gate gives the correct result after any history of commits. model.ts says which result is correct. */
 
 import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";

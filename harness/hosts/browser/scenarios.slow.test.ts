@@ -67,7 +67,7 @@ describe("tolerated", () => {
   });
 });
 
-describe("edits", { tags: "gate" }, () => {
+describe("edits", () => {
   it("finds what only reopening the tabs shows", async () => {
     const page = `import { runNode } from "seedquake/node";
       const items = [];
