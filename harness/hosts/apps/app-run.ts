@@ -97,7 +97,12 @@ export class AppRun {
     this.commands = workload.runsCommands && this.createCommandRun();
     this.status = this.createStatusRun();
     const wakeClient = app.definition.ready && (() => cluster.wake(scenario.clients[0]!));
-    this.browsers = roles.openBrowsers?.(cluster, options.seed, profilesOf(worldOf(setup.protocol), scenario.servers));
+    this.browsers = roles.openBrowsers?.(
+      cluster,
+      options.seed,
+      profilesOf(worldOf(setup.protocol), scenario.servers),
+      setup.old !== undefined,
+    );
     cluster.takesRequests = (node) =>
       this.browsers?.isInUse(node) !== false &&
       this.devices?.isLoaded(node) !== false &&

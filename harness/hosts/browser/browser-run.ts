@@ -27,12 +27,13 @@ const lostAgesUs = [0, 100_000, 1_000_000, 5_000_000, writeBackUs];
 export class BrowserRun implements Browsers {
   readonly cluster: Cluster;
   readonly seed: number;
-  readonly deployment = new Deployment();
+  readonly deployment: Deployment;
   retriesUntilUs = 0;
   private readonly tabs = new Map<NodeId, { readonly profile: Profile; readonly slot: TabSlot }>();
 
-  /** `profiles`: the tabs of each profile, by its name. */
-  constructor(cluster: Cluster, seed: number, profiles: Readonly<Record<string, readonly NodeId[]>>) {
+  /** `profiles`: the tabs of each profile, by its name. `isUpgrade`: whether the scenario has an old version. */
+  constructor(cluster: Cluster, seed: number, profiles: Readonly<Record<string, readonly NodeId[]>>, isUpgrade: boolean) {
+    this.deployment = new Deployment(isUpgrade);
     this.cluster = cluster;
     this.seed = seed;
     const machines = {

@@ -2,10 +2,14 @@
  * Decides which version of a site serves a file during an upgrade.
  *
  * A web server has one version, which here is the version of the page of its origin that has loaded last. So an old tab or an old service worker gets the new
- * /config.json. A bundler puts a hash into the URL of a file beside a module, and the simulation does not, so a page gets such a file from its
- * own version. Many deployments keep their earlier files, so a file that only one version has is served too.
+ * /config.json. Many deployments keep their earlier files, so a file that only one version has is served too.
+ *
+ * A bundler puts a hash of the contents into the URL of a file beside a module, and so does an upgrade: /assets/data.txt becomes
+ * /assets/data-1f0c3b7a.txt. That URL means the same bytes wherever it travels, as through a message or a cache. A script keeps its plain URL,
+ * which identifies its worker, and so does a URL that the page composes itself. A page gets such a file from its own version.
  */
 
+import { hash } from "node:crypto";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
 import { pathOfUrl, pathsInSite } from "./bundle/urls.ts";
@@ -49,9 +53,30 @@ function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: Look
   return firstIn(codesOf(true), url, lookUp) === undefined ? firstIn(codesOf(false), url, lookUp) : undefined;
 }
 
+const isScript = /\.[cm]?[jt]sx?$/;
+const hashes = new WeakMap<Buffer, string>();
+
 export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
+  /** By the path of each URL with a hash. */
+  readonly hashedFiles: Map<string, Buffer> = new Map();
+  private readonly isUpgrade: boolean;
+
+  constructor(isUpgrade: boolean) {
+    this.isUpgrade = isUpgrade;
+  }
+
+  /** The path of the URL that the code of `version` gets for a file. `pathname`: without a hash. */
+  publish(version: Code, pathname: string): string {
+    if (!this.isUpgrade || isScript.test(pathname) || !isBesideModule(version, pathname)) return pathname;
+    const bytes = version.fileAt(pathOfUrl(pathname)!);
+    if (bytes === undefined) return pathname;
+    const digits = hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
+    const hashed = pathname.replace(/(?:\.[^./]*)?$/, `-${digits}$&`);
+    this.hashedFiles.set(hashed, bytes);
+    return hashed;
+  }
 
   /** A page of this role has begun to load. */
   noteLoad({ origin }: URL, role: string, version: Version, code: Code): void {

@@ -16,7 +16,7 @@ export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
   const image = app.emptyDisk;
   const ofFiles = publicVariables(role.secretFiles.map((file) => readEnvFile(resolve(app.root, file))));
   return {
-    openBrowsers: (cluster, seed, profiles) => new BrowserRun(cluster, seed, profiles),
+    openBrowsers: (...args) => new BrowserRun(...args),
     releaseOn(ctx, fromScenario, version) {
       const { env } = app.definition.roles[role.name] as PageRole;
       const options = {

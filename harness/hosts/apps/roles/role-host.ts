@@ -1,6 +1,5 @@
 /** The interface of the kinds of role. Each kind has a file in this folder, and a line in `index.ts`. */
 
-import type { Cluster } from "../../../sim/index.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { BrowserRun } from "../../browser/browser-run.ts";
@@ -19,8 +18,8 @@ export interface RoleHost {
     toleratesRecreation: boolean,
     otherVersion?: Platform,
   ): RoleRelease | undefined;
-  /** For a page: creates the browsers of a run, which all such roles and their versions share. `profiles`: the tabs of each. */
-  openBrowsers?(cluster: Cluster, seed: number, profiles: Readonly<Record<string, readonly string[]>>): BrowserRun;
+  /** For a page: creates the browsers of a run, which all such roles and their versions share. */
+  openBrowsers?(...args: ConstructorParameters<typeof BrowserRun>): BrowserRun;
   /** The server that seedquake provides. */
   readonly server?: Server;
 }

@@ -10,7 +10,6 @@
  */
 
 import type { Task } from "../../machine/loop.ts";
-import { continuingEvent } from "../network/requesters.ts";
 import type { PageLoad } from "../page-load.ts";
 import { isCallOn } from "./receivers.ts";
 
@@ -83,7 +82,7 @@ class Timers {
     const { load, active } = this;
     const depth = this.nesting;
     const askedMs = Math.max(0, Number(timeout) | 0);
-    const run = continuingEvent(() => {
+    const run = (): void => {
       if (!active.has(id) || load.isUnloaded) return;
       this.nesting = depth + 1;
       load.afterTask(() => {
@@ -92,7 +91,7 @@ class Timers {
       if (repeats) this.set(handler, timeout, args, true, id);
       else active.delete(id);
       if (typeof handler === "function") Reflect.apply(handler, this.global, args);
-    });
+    };
     const isDeep = depth > maxNesting;
     const delayMs = isDeep ? Math.max(askedMs, nestedMs) : askedMs;
     // A chain of promises resets no nesting, but one through a message does. So even the shortest timer takes some time.

@@ -15,6 +15,7 @@ import { withMapComment } from "./built-maps.ts";
 import { withGlobs } from "./glob.ts";
 import { codeOfHtml, type HtmlPage } from "./html.ts";
 import { emptyModule, substitute } from "./imports.ts";
+import { helpers } from "./script.ts";
 import { urlPathOf } from "./urls.ts";
 import { findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
 
@@ -70,8 +71,7 @@ export class ModuleFiles {
     if (query.has("worker") || query.has("sharedworker")) return { contents: this.workerModule(file, query) };
     if (query.has("url") && /\.[cm]?js$/.test(file)) this.named.set(urlOfFile(file, this.root), file);
     if (query.has("raw")) return { contents: readCode(file).toString(), loader: "text" };
-    // As JSON, a value serves both `import` and `require`.
-    if (query.has("url") || isMedium.test(file)) return { contents: url, loader: "json" };
+    if (query.has("url") || isMedium.test(file)) return { contents: `module.exports = ${helpers}.fileUrl(${url});` };
     if (isStyle.test(file)) return { contents: `module.exports = ${JSON.stringify(valueOfStyle(file, query))};` };
     if (needsPlugin.test(file)) {
       const advice = 'run `vite build --sourcemap`, and name its output in `page`, such as "./dist/index.html"';

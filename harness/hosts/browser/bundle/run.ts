@@ -4,7 +4,7 @@ import { evaluateModule, refuse } from "../../nodejs/builtins/refused.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { memoized } from "../../nodejs/modules/memoized.ts";
-import { noteFileUrl } from "../network/site-files.ts";
+import { noteFileUrl, publishedPath } from "../network/site-files.ts";
 import { urlPathOf } from "./urls.ts";
 
 /** What a bundle needs of the page in which it runs. */
@@ -28,6 +28,8 @@ interface Helpers {
   meta(path: string): object;
   /** Stands for `URL` in `new URL(name, import.meta.url)`. */
   readonly FileUrl: unknown;
+  /** The value of an import of a file's URL. */
+  fileUrl(pathname: string): string;
   builtin(name: string): unknown;
   module(path: string, make: () => Wrapper): Wrapper;
   /** Marks the exports of an ES module as such. */
@@ -54,10 +56,12 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
     FileUrl: new Proxy(URL, {
       construct(_, [name, base]: string[]) {
         const url = new URL(name!, base);
+        if (url.origin === origin) url.pathname = publishedPath(proc, url.pathname);
         noteFileUrl(proc, url);
         return url;
       },
     }),
+    fileUrl: (pathname) => publishedPath(proc, pathname),
     builtin,
     module: (path, make) => ({ run: (...args) => evaluateModule(proc, path, () => Object.values(make())[0]!(...args)) }),
     namespace: (exports) => Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" }),

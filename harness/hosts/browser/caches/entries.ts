@@ -1,16 +1,12 @@
 /** What the Cache API stores, and how it finds the entries for a request. */
 
-import type { Served } from "../deployment.ts";
 import type { ResponseHead } from "../network/response.ts";
-import type { SiteFile } from "../network/site-files.ts";
 
 export interface CachedRequest {
   readonly url: string;
   readonly method: string;
   /** By their names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The file whose hash a bundler would put into the URL. Two versions of the file count as two URLs. */
-  readonly file?: Served<SiteFile> | undefined;
 }
 
 export interface Entry {
@@ -34,7 +30,6 @@ export function matches({ request, head }: Entry, query: CachedRequest, options:
   const ignored = options.ignoreSearch ? /[?#].*/ : /#.*/;
   if (query.method !== "GET" && !options.ignoreMethod) return false;
   if (request.url.replace(ignored, "") !== query.url.replace(ignored, "")) return false;
-  if (request.file && query.file && !request.file.found.bytes.equals(query.file.found.bytes)) return false;
   return Boolean(options.ignoreVary) || variedNames(head).every((name) => request.headers[name] === query.headers[name]);
 }
 

@@ -3,9 +3,7 @@
 import { type Content, textContent } from "../../../sim/model/contents.ts";
 import { failureBehind, isOwnAbort, markError } from "../../nodejs/fault-errors.ts";
 import type { PageFetch } from "../network/fetch.ts";
-import { pageVersions } from "../network/requesters.ts";
 import { createCachedResponse, headOf } from "../network/response.ts";
-import { hashedFileAt } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import { type CachedRequest, type Entry, matches, OriginCaches, type QueryOptions, StoredCache, variedNames } from "./entries.ts";
 
@@ -29,10 +27,8 @@ class Access {
   }
 
   requestOf(input: unknown): CachedRequest {
-    const given = input instanceof Request ? input : undefined;
-    const url = new URL(given?.url ?? String(input), this.load.url);
-    const file = hashedFileAt(this.load, url, given && pageVersions.get(given));
-    return { url: url.href, method: given?.method ?? "GET", headers: Object.fromEntries(given?.headers ?? []), file };
+    if (input instanceof Request) return { url: input.url, method: input.method, headers: Object.fromEntries(input.headers) };
+    return { url: new URL(String(input), this.load.url).href, method: "GET", headers: {} };
   }
 
   async perform<T>(work: () => T): Promise<T> {
@@ -118,11 +114,7 @@ class Cache {
   }
 
   async keys(input?: unknown, options?: Options): Promise<Request[]> {
-    return (await this.#find(input, options)).map(({ request: { url, headers, file } }) => {
-      const request = new Request(url, { headers });
-      pageVersions.set(request, file?.version);
-      return request;
-    });
+    return (await this.#find(input, options)).map(({ request: { url, headers } }) => new Request(url, { headers }));
   }
 
   async put(input: unknown, response: unknown): Promise<void> {
@@ -142,9 +134,7 @@ class Cache {
     const [access, stored] = [this.#access, this.#stored];
     const [request, line] = [access.requestOf(input), access.load.sourceLine()];
     return access.perform(() => {
-      // A URL that was read from a key, or stored earlier, does not say which version of a file it means.
-      const queries = input instanceof Request ? [request] : [request, { ...request, file: undefined }];
-      const wasThere = queries.some((query) => stored.delete(query, options ?? {}));
+      const wasThere = stored.delete(request, options ?? {});
       if (wasThere)
         access.stateChange(stored.name, line, () => `deletes ${access.nameOf(request)} from`, [{ request, body: undefined }]);
       return wasThere;

@@ -2,7 +2,6 @@
 
 import { findRandomBoundary, replaceInBytes } from "../../nodejs/fetch/form-boundary.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
-import { pageVersions } from "./requesters.ts";
 
 /** A request as the page has described it. A redirect changes a copy. */
 export interface Call
@@ -19,6 +18,9 @@ export interface Call
   /** If a service worker passes on the request of a page: the version of that page. */
   readonly pageVersion?: Code | undefined;
 }
+
+/** For the request of a fetch event and for its copies: the version of the page that has made it. */
+export const pageVersions: WeakMap<object, Code | undefined> = new WeakMap();
 
 const defaults = {
   cache: "default",

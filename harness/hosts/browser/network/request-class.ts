@@ -4,7 +4,7 @@
  */
 
 import { standingFor } from "../../nodejs/builtins/like.ts";
-import { pageVersions } from "./requesters.ts";
+import { pageVersions } from "./call.ts";
 
 /** Gives `request` a signal that is aborted with `source`, for as long as that exists. */
 function follow(request: Request, source: AbortSignal | null | undefined): Request {

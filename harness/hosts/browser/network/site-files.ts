@@ -14,10 +14,9 @@ import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
-import { type Deployment, isBesideModule, type Served } from "../deployment.ts";
+import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
-import { Requesters } from "./requesters.ts";
 import { createResponse } from "./response.ts";
 import type { NetworkScope } from "./scope.ts";
 
@@ -40,7 +39,8 @@ export const contentTypeOf = (name: string): string | undefined => contentTypes[
 interface Site {
   readonly code: Code;
   readonly deployment: Deployment;
-  readonly requesters: Requesters;
+  /** For a service worker, by the path of a URL: the versions of the pages whose requests for it are open, the latest first. */
+  readonly requesters: Map<string, Code[]>;
   /** By the path of each URL that was made from `import.meta.url`: the line that made it. */
   readonly lines: Map<string, string | undefined>;
 }
@@ -49,15 +49,28 @@ const sites = new WeakMap<AppProcess, Site>();
 
 /** Lets a process fetch the files of the project that `code` comes from. */
 export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deployment): void {
-  sites.set(proc, { code, deployment, requesters: new Requesters(), lines: new Map() });
+  sites.set(proc, { code, deployment, requesters: new Map(), lines: new Map() });
 }
 
-/** `proc`: the process of a service worker. */
-export const requestersOf = (proc: AppProcess): Requesters => sites.get(proc)!.requesters;
+/**
+ * A service worker has got a request for this URL from a page of the version `code`. If the worker fetches the URL, and not the event's
+ * request, nothing says for which page it does so. Then that version counts until the returned function is called.
+ */
+export function noteRequester(proc: AppProcess, url: URL, code: Code): () => void {
+  const open = sites.get(proc)?.requesters.getOrInsert(url.pathname, []) ?? [];
+  open.unshift(code);
+  return () => void open.splice(open.lastIndexOf(code), 1);
+}
 
 /** The running line has made this URL from `import.meta.url`. */
 export function noteFileUrl(proc: AppProcess, url: URL): void {
   sites.get(proc)?.lines.set(url.pathname, lineNow());
+}
+
+/** The path of the URL at which the site has this file of the process's version. */
+export function publishedPath(proc: AppProcess, pathname: string): string {
+  const site = sites.get(proc);
+  return site?.deployment.publish(site.code, pathname) ?? pathname;
 }
 
 type Scope = Pick<NetworkScope, "app" | "url">;
@@ -65,12 +78,7 @@ type Scope = Pick<NetworkScope, "app" | "url">;
 const pathOf = (scope: Scope, url: URL): string | undefined =>
   url.origin === scope.url.origin ? pathOfUrl(url.pathname) : undefined;
 
-export interface SiteFile {
-  readonly path: string;
-  readonly bytes: Buffer;
-}
-
-function findFile(code: Code, pathname: string): SiteFile | undefined {
+function findFile(code: Code, pathname: string): { readonly path: string; readonly bytes: Buffer } | undefined {
   for (const path of [pathOfUrl(pathname) ?? [], pathsInSite(code.packed, pathname)].flat()) {
     const { entry, document } = code.packed;
     // The entry's path stands for its bundle.
@@ -80,23 +88,15 @@ function findFile(code: Code, pathname: string): SiteFile | undefined {
   return undefined;
 }
 
-function servedAt(scope: Scope, url: URL, pageVersion: Code | undefined): Served<SiteFile> | undefined {
-  const site = sites.get(scope.app);
-  if (site === undefined || url.origin !== scope.url.origin) return undefined;
-  const open = pageVersion === undefined ? site.requesters.of(url.pathname) : [pageVersion];
-  const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
-  return served.find((one) => one !== undefined);
-}
-
 /** The bytes of the project's file at this URL, if there is one. All runs share them, so they must not be changed. */
 export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer | undefined {
-  return servedAt(scope, url, pageVersion)?.found.bytes;
-}
-
-/** The file at this URL, if a bundler would put a hash of its bytes into the URL. */
-export function hashedFileAt(scope: Scope, url: URL, pageVersion: Code | undefined): Served<SiteFile> | undefined {
-  const served = pathOf(scope, url) === undefined ? undefined : servedAt(scope, url, pageVersion);
-  return served !== undefined && isBesideModule(served.version, url.pathname) ? served : undefined;
+  const site = sites.get(scope.app);
+  if (site === undefined || url.origin !== scope.url.origin) return undefined;
+  const hashed = site.deployment.hashedFiles.get(url.pathname);
+  if (hashed !== undefined) return hashed;
+  const open = pageVersion === undefined ? (site.requesters.get(url.pathname) ?? []) : [pageVersion];
+  const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
+  return served.find((one) => one !== undefined)?.found.bytes;
 }
 
 const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();

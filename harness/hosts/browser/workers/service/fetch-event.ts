@@ -6,10 +6,10 @@
  */
 
 import { Body, BodyFeed, wholeBody } from "../../network/body.ts";
-import { type Call, navigationTo } from "../../network/call.ts";
+import { type Call, navigationTo, pageVersions } from "../../network/call.ts";
 import type { Send } from "../../network/fetch.ts";
-import { pageVersions } from "../../network/requesters.ts";
 import { createResponse, headOf, makeImmutable, type ResponseHead, takeWholeBody } from "../../network/response.ts";
+import { noteRequester } from "../../network/site-files.ts";
 import { redirectOf } from "../../network/transfer.ts";
 import type { WorkerScope } from "../load.ts";
 import { responseTo, serviceEvents } from "./events.ts";
@@ -58,10 +58,11 @@ class Attempt {
     const isNavigation = call.mode === "navigate";
     const what = isNavigation ? "the navigation to" : `the request ${method}`;
     let settleHandled!: (isHandled: boolean) => void;
+    let forgetRequester: (() => void) | undefined;
     this.version.fire({
       describe: () => `${what} ${url.pathname} from ${client.load.id}${isRetry ? " again" : ""}`,
-      requesterOf: () => ({ version: client.load.site!, names: (path) => path === url.pathname }),
-      create() {
+      create({ load }) {
+        forgetRequester = noteRequester(load.app, url, client.load.site!);
         const handled = new Promise<void>((resolve, reject) => {
           settleHandled = (isHandled) => (isHandled ? resolve() : reject(new DOMException("The fetch failed.", "NetworkError")));
         });
@@ -75,6 +76,7 @@ class Attempt {
       },
       afterDispatch: (scope, event) => void this.respond(scope, event).then(settleHandled),
       onEnd: (outcome) => {
+        forgetRequester?.();
         if (outcome === "interrupted") this.settle("interrupted");
         if (outcome === "failed-start") this.settle("network");
       },

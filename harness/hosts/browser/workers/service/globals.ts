@@ -1,10 +1,8 @@
 /** The globals that only a service worker has, and the messages that it gets. */
 
-import { inspect } from "node:util";
 import { notice } from "../../../nodejs/diagnostics/notices.ts";
 import { type Message, pack, unpack } from "../../apis/ports.ts";
 import type { PageFetch } from "../../network/fetch.ts";
-import type { Requester } from "../../network/requesters.ts";
 import type { WorkerScope } from "../load.ts";
 import { serviceEvents } from "./events.ts";
 import { Client as KnownClient, type OriginWorkers } from "./origin.ts";
@@ -118,17 +116,6 @@ class Clients {
   }
 }
 
-function senderOf({ load }: KnownClient, data: unknown): Requester {
-  let text: string | undefined;
-  return {
-    version: load.site!,
-    names(path) {
-      text ??= inspect(data, { depth: null, maxArrayLength: 100_000, maxStringLength: null, customInspect: false });
-      return path !== "/" && text.includes(path);
-    },
-  };
-}
-
 /** A message starts a worker that does not run. It is lost if the worker ends before it has got it. */
 export function postToWorker(from: KnownClient | ServiceVersion, to: ServiceVersion, message: Message): void {
   const isClient = from instanceof KnownClient;
@@ -141,7 +128,6 @@ export function postToWorker(from: KnownClient | ServiceVersion, to: ServiceVers
       const init = { ...unpack(scope.load, message), origin: scope.load.url.origin, source };
       return new serviceEvents.ExtendableMessageEvent("message", init);
     },
-    requesterOf: (event) => (isClient ? senderOf(from, Reflect.get(event, "data")) : undefined),
   });
 }
 

@@ -148,7 +148,6 @@ async function runWithDeletedFile(response) {
 
 test.each([
   ["event.request.url", 0],
-  ["event.request.url", 950],
   ["event.request", 950],
   ["event.request.clone()", 950],
   ["new Request(event.request)", 950],
@@ -156,12 +155,6 @@ test.each([
   const { lines } = await runWithDeletedFile(
     `new Promise((done) => setTimeout(done, ${delayMs})).then(() => fetch(${argument}))`,
   );
-  expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
-  expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^(old )+(missing ?){3,}$/);
-});
-
-test("the callback of a timer continues the request of its page", async () => {
-  const { lines } = await runWithDeletedFile("new Promise((done) => setTimeout(() => done(fetch(event.request.url)), 950))");
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
   expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^(old )+(missing ?){3,}$/);
 });
@@ -205,22 +198,25 @@ test.each(["key", "key.url"])(
   },
 );
 
-test("an old worker caches the new file whose URL a new page has sent", async () => {
-  const page = `${register} const url = new URL("./data.txt", import.meta.url).href;
+test.each(['const url = new URL("./data.txt", import.meta.url).href;', 'import url from "./data.txt?url";'])(
+  "an old worker caches the new file whose URL a new page has sent: %s",
+  async (declaration) => {
+    const page = `${declaration} ${register}
     (await container.ready).active.postMessage({ urls: [url] });
     setTimeout(async () => console.log(await (await caches.match(url))?.text()), 1000);`;
-  const worker = 'onmessage = (event) => event.waitUntil(caches.open("files").then((cache) => cache.addAll(event.data.urls)));';
-  const app = `import { defineApp } from "seedquake/app";
+    const worker = 'onmessage = (event) => event.waitUntil(caches.open("files").then((cache) => cache.addAll(event.data.urls)));';
+    const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
-  const files = {
-    ...{ "test.app.js": app, "public/sw.js": worker, "data.txt": "new" },
-    ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
-    ...{ "old/public/sw.js": worker, "old/data.txt": "old" },
-  };
-  const [faults, scenario] = [[{ upgrade: ["tab"], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
-  const { lines } = await runPage({ page, files, faults, scenario, forMs: 5_000 });
-  expect(lines("tab").slice(0, 2)).toEqual(["old", "new"]);
-});
+    const files = {
+      ...{ "test.app.js": app, "public/sw.js": worker, "data.txt": "new" },
+      ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
+      ...{ "old/public/sw.js": worker, "old/data.txt": "old" },
+    };
+    const [faults, scenario] = [[{ upgrade: ["tab"], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
+    const { lines } = await runPage({ page, files, faults, scenario, forMs: 5_000 });
+    expect(lines("tab").slice(0, 2)).toEqual(["old", "new"]);
+  },
+);
 
 test("an update still finds a script that the new version lacks", async () => {
   const page = `${register} const registration = await container.ready;

@@ -6,8 +6,7 @@
  */
 
 import { hasListener } from "../../apis/events.ts";
-import type { Requester } from "../../network/requesters.ts";
-import { importedScriptAt, requestersOf } from "../../network/site-files.ts";
+import { importedScriptAt } from "../../network/site-files.ts";
 import { describeThrown } from "../../page-errors.ts";
 import type { PageLoad } from "../../page-load.ts";
 import type { WorkerScope } from "../load.ts";
@@ -30,8 +29,6 @@ export interface Delivery {
   describe(): string;
   /** Called in the worker. */
   create(scope: WorkerScope): Event;
-  /** Called in the worker. Undefined unless a page has caused the event. */
-  requesterOf?(event: Event): Requester | undefined;
   afterDispatch?(scope: WorkerScope, event: Event): void;
   /** What follows if it is rejected, as the end of a sentence. */
   readonly consequence?: string;
@@ -148,9 +145,7 @@ export class ServiceVersion {
     const event = delivery.create(scope);
     const data = { worker: load.worker!.label, type: event.type };
     load.state("service-worker-event", () => ({ text: `gets ${delivery.describe()}`, subject: event.type }), data);
-    const requester = delivery.requesterOf?.(event);
     const onEnd = (rejection: Rejection): void => {
-      if (requester !== undefined) requestersOf(load.app).end(requester);
       if (rejection !== undefined) {
         const reason = describeThrown(rejection.reason);
         const text = (): string => `fails to handle ${delivery.describe()} (${reason})${delivery.consequence ?? ""}`;
@@ -159,9 +154,7 @@ export class ServiceVersion {
       }
       end(rejection === undefined ? "fulfilled" : "rejected");
     };
-    const dispatch = (): void => dispatchExtendable(scope, event, () => delivery.afterDispatch?.(scope, event), onEnd);
-    if (requester === undefined) dispatch();
-    else requestersOf(load.app).begin(requester, dispatch);
+    dispatchExtendable(scope, event, () => delivery.afterDispatch?.(scope, event), onEnd);
   }
 
   /** Counts an event as unfinished until the result is called, or the thread ends. */
