@@ -7,12 +7,15 @@
  * A bundler puts a hash of the contents into the URL of a file beside a module, and so does an upgrade: /assets/data.txt becomes
  * /assets/data-1f0c3b7a.txt. That URL means the same bytes wherever it travels, as through a message or a cache. A script keeps its plain URL,
  * which identifies its worker, and so does a URL that the page composes itself. A page gets such a file from its own version.
+ *
+ * A file in the folder of the HTML file may be the output of a build, whose service worker lists it by its URL in the site. So the file keeps that
+ * URL, and gets a hash only if the other version has already used the URL for other bytes.
  */
 
 import { hash } from "node:crypto";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
-import { pathOfUrl, pathsInSite } from "./bundle/urls.ts";
+import { pathOfUrl, pathsInSite, urlBesideHtml } from "./bundle/urls.ts";
 
 /** Whether a bundler would put a hash into this URL. A site may also have a folder of its own that is named assets. */
 export function isBesideModule(version: Code, pathname: string): boolean {
@@ -56,26 +59,33 @@ function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: Look
 const isScript = /\.[cm]?[jt]sx?$/;
 const hashes = new WeakMap<Buffer, string>();
 
+function withHash(pathname: string, bytes: Buffer): string {
+  const digits = hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
+  return pathname.replace(/(?:\.[^./]*)?$/, `-${digits}$&`);
+}
+
 export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
-  /** By the path of each URL with a hash. */
-  readonly hashedFiles: Map<string, Buffer> = new Map();
+  /** In an upgrade: the bytes of each file, by the path that `publish` has returned. */
+  readonly published: Map<string, Buffer> = new Map();
   private readonly isUpgrade: boolean;
 
   constructor(isUpgrade: boolean) {
     this.isUpgrade = isUpgrade;
   }
 
-  /** The path of the URL that the code of `version` gets for a file. `pathname`: without a hash. */
+  /** The path of the URL that the code of `version` gets for a file. `pathname`: from `urlPathOf`. */
   publish(version: Code, pathname: string): string {
-    if (!this.isUpgrade || isScript.test(pathname) || !isBesideModule(version, pathname)) return pathname;
-    const bytes = version.fileAt(pathOfUrl(pathname)!);
+    if (isScript.test(pathname) || !isBesideModule(version, pathname)) return pathname;
+    const path = pathOfUrl(pathname)!;
+    const inSite = urlBesideHtml(version.packed, path);
+    const bytes = this.isUpgrade || inSite !== undefined ? version.fileAt(path) : undefined;
     if (bytes === undefined) return pathname;
-    const digits = hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
-    const hashed = pathname.replace(/(?:\.[^./]*)?$/, `-${digits}$&`);
-    this.hashedFiles.set(hashed, bytes);
-    return hashed;
+    const published =
+      inSite !== undefined && this.published.get(inSite)?.equals(bytes) !== false ? inSite : withHash(inSite ?? pathname, bytes);
+    if (this.isUpgrade) this.published.set(published, bytes);
+    return published;
   }
 
   /** A page of this role has begun to load. */

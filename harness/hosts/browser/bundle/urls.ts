@@ -26,6 +26,12 @@ export function pathsInSite({ site, document, entry }: PackedProgram, pathname: 
   return site.folders.map((folder) => `${folder}/${path}`);
 }
 
+/** The path of the URL at which the folder of a page's HTML file has this file. Undefined for a file outside it, or for a page without HTML. */
+export function urlBesideHtml({ site, document }: PackedProgram, path: string): string | undefined {
+  const folder = document && site?.folders.find((one) => path.startsWith(`${one}/`));
+  return folder === undefined ? undefined : site!.base + encodeURI(path.slice(folder.length + 1));
+}
+
 /** For a message: the first folder whose files are served. An absolute path would differ between machines. */
 export function publicFolderOf({ entry }: PackedProgram): string {
   return `the folder public beside ${basename(entry)}`;

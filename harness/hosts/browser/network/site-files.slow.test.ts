@@ -64,3 +64,34 @@ describe("files beside a module", () => {
     );
   });
 });
+
+describe("a file beside a module of an HTML page", () => {
+  const site = (text: string, prefix = "") => ({
+    [`${prefix}dist/index.html`]: '<script type="module" src="./assets/index.js"></script>',
+    [`${prefix}dist/assets/data.txt`]: text,
+    [`${prefix}dist/assets/index.js`]: `const url = new URL("data.txt", import.meta.url);
+      setInterval(async () => console.log(url.pathname, await (await fetch(url)).text()), 1000);`,
+  });
+
+  it("has its URL in the site, as a build with a relative base expects", async () => {
+    const { lines } = await runPage({ page: "", role: { page: "./dist/index.html" }, files: site("data") });
+    expect(lines("tab")[0]).toBe("/assets/data.txt data");
+  });
+
+  it("gets another URL if an upgrade changes it", async () => {
+    const app = `import { defineApp } from "seedquake/app";
+      export default defineApp({ roles: { tab: { page: "./dist/index.html", tabs: 2 } }, operate: () => 0 });`;
+    const files = { ...site("new"), ...site("old", "old/"), "old/package.json": '{ "type": "module" }', "old/test.app.js": app };
+    const [faults, scenario] = [[{ upgrade: ["tab1"], at: "1500ms" }], { old: { app: "./old/test.app.js" } }];
+    const { lines } = await runPage({
+      page: "",
+      role: { page: "./dist/index.html", tabs: 2 },
+      files,
+      faults,
+      scenario,
+      forMs: 5_000,
+    });
+    expect(lines("tab1")[2]).toMatch(/^\/assets\/data-\w{8}\.txt new$/);
+    expect(lines("tab2")[3]).toBe("/assets/data.txt old");
+  });
+});
