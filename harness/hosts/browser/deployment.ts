@@ -5,8 +5,9 @@
  * /config.json. Many deployments keep their earlier files, so a file that only one version has is served too.
  *
  * A bundler puts a hash of the contents into the URL of a file beside a module, and so does an upgrade: /assets/data.txt becomes
- * /assets/data-1f0c3b7a.txt. That URL means the same bytes wherever it travels, as through a message or a cache. A script keeps its plain URL,
- * which identifies its worker, and so does a URL that the page composes itself. A page gets such a file from its own version.
+ * /assets/data-1f0c3b7a.txt. That URL means the same bytes wherever it travels, as through a message or a cache. A URL that the page
+ * composes itself has no hash, and the page gets that file from its own version. It also gets a script from there, because the path identifies the worker. The second
+ * version of a script has its hash in the query, as in /assets/worker.js?v=1f0c3b7a, so that a cache keeps the two apart.
  *
  * A file in the folder of the HTML file may be the output of a build, whose service worker lists it by its URL in the site. So the file keeps that
  * URL, and gets a hash only if the other version has already used the URL for other bytes.
@@ -59,26 +60,27 @@ function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: Look
 const isScript = /\.[cm]?[jt]sx?$/;
 const hashes = new WeakMap<Buffer, string>();
 
-function withHash(pathname: string, bytes: Buffer): string {
-  const digits = hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
-  return pathname.replace(/(?:\.[^./]*)?$/, `-${digits}$&`);
-}
+const hashOf = (bytes: Buffer): string => hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
+const withHash = (pathname: string, bytes: Buffer): string => pathname.replace(/(?:\.[^./]*)?$/, `-${hashOf(bytes)}$&`);
 
 export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
   /** In an upgrade: the bytes of each file, by the path that `publish` has returned. */
   readonly published: Map<string, Buffer> = new Map();
+  /** In an upgrade, by the path of a script's URL: the hash of the version that has used the URL first. */
+  private readonly firstScripts = new Map<string, string>();
   private readonly isUpgrade: boolean;
 
   constructor(isUpgrade: boolean) {
     this.isUpgrade = isUpgrade;
   }
 
-  /** The path of the URL that the code of `version` gets for a file. `pathname`: from `urlPathOf`. */
+  /** The path and the query of the URL that the code of `version` gets for a file. `pathname`: from `urlPathOf`. */
   publish(version: Code, pathname: string): string {
-    if (isScript.test(pathname) || !isBesideModule(version, pathname)) return pathname;
+    if (!isBesideModule(version, pathname)) return pathname;
     const path = pathOfUrl(pathname)!;
+    if (isScript.test(pathname)) return this.isUpgrade ? this.publishScript(pathname, version.fileAt(path)) : pathname;
     const inSite = urlBesideHtml(version.packed, path);
     const bytes = this.isUpgrade || inSite !== undefined ? version.fileAt(path) : undefined;
     if (bytes === undefined) return pathname;
@@ -86,6 +88,12 @@ export class Deployment {
       inSite !== undefined && this.published.get(inSite)?.equals(bytes) !== false ? inSite : withHash(inSite ?? pathname, bytes);
     if (this.isUpgrade) this.published.set(published, bytes);
     return published;
+  }
+
+  private publishScript(pathname: string, bytes: Buffer | undefined): string {
+    if (bytes === undefined) return pathname;
+    const own = hashOf(bytes);
+    return this.firstScripts.getOrInsert(pathname, own) === own ? pathname : `${pathname}?v=${own}`;
   }
 
   /** A page of this role has begun to load. */

@@ -34,6 +34,8 @@ interface Helpers {
   module(path: string, make: () => Wrapper): Wrapper;
   /** Marks the exports of an ES module as such. */
   namespace(exports: object): object;
+  /** The result of every import() of one CommonJS module or asset. */
+  imported(key: string, make: () => object): object;
   nextTask(): Promise<void>;
   /** An import() that the bundler could not follow. */
   importUrl(url: unknown): Promise<never>;
@@ -46,6 +48,8 @@ interface Helpers {
 function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: ScriptHost): Helpers {
   const mode = proc.env["NODE_ENV"];
   const env = { MODE: mode, PROD: mode === "production", DEV: mode !== "production", SSR: false, BASE_URL: "/", ...proc.env };
+  const imported = new Map<string, object>();
+  const namespace = (exports: object): object => Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" });
   return {
     globals,
     env: { ...proc.env },
@@ -56,7 +60,11 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
     FileUrl: new Proxy(URL, {
       construct(_, [name, base]: string[]) {
         const url = new URL(name!, base);
-        if (url.origin === origin) url.pathname = publishedPath(proc, url.pathname);
+        if (url.origin === origin) {
+          const { pathname, search } = new URL(publishedPath(proc, url.pathname), origin);
+          url.pathname = pathname;
+          if (search !== "") url.search += search.replace("?", url.search === "" ? "" : "&");
+        }
         noteFileUrl(proc, url);
         return url;
       },
@@ -64,7 +72,8 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
     fileUrl: (pathname) => publishedPath(proc, pathname),
     builtin,
     module: (path, make) => ({ run: (...args) => evaluateModule(proc, path, () => Object.values(make())[0]!(...args)) }),
-    namespace: (exports) => Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" }),
+    namespace,
+    imported: (key, make) => imported.getOrInsertComputed(key, () => namespace(make())),
     nextTask: () => new Promise((done) => queueTask(done)),
     importUrl: async (url) =>
       refuse(

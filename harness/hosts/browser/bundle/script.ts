@@ -141,7 +141,13 @@ function delayImport(call: CallExpression, wrappers: ReadonlySet<string>, text: 
     text.replace(first, `${helpers}.nextTask().then(${calleeOf(first)})`);
   const isModule = body.type === "SequenceExpression" && body.expressions[1]?.type === "Identifier";
   const inner = isModule ? body.expressions[0] : calleeOf(body) === "__toESM" ? (body as CallExpression).arguments[0] : undefined;
-  if (isMethodCall(first, "resolve") && wrappers.has(calleeOf(inner))) text.replace(first, `${helpers}.nextTask()`);
+  if (!isMethodCall(first, "resolve") || !wrappers.has(calleeOf(inner))) return;
+  text.replace(first, `${helpers}.nextTask()`);
+  if (isModule) return;
+  // __toESM makes a new object each time. Its second argument changes what the default export is.
+  const key = `${calleeOf(inner)} ${(body as CallExpression).arguments.length}`;
+  text.replace({ start: body.start, end: body.start }, `${helpers}.imported(${JSON.stringify(key)}, () => `);
+  text.replace({ start: body.end - 1, end: body.end }, "))");
 }
 
 /** Vue and its router recognize the result of an import() by its `Symbol.toStringTag`, which esbuild leaves out. */

@@ -95,3 +95,10 @@ describe("a file beside a module of an HTML page", () => {
     expect(lines("tab2")[3]).toBe("/assets/data.txt old");
   });
 });
+
+it.each(["./logo.svg", "./data.json", "./data.json?raw", "./old.cjs"])("two imports of %s give one module", async (name) => {
+  const page = `const [first, second] = [await import("${name}"), await import("${name}")];
+    console.log(first === second, first[Symbol.toStringTag], first.default !== undefined);`;
+  const { lines } = await runPage({ page, files: { "logo.svg": "<svg/>", "data.json": "{}", "old.cjs": "module.exports = 1;" } });
+  expect(lines("tab")).toEqual(["true Module true"]);
+});

@@ -67,7 +67,7 @@ export function noteFileUrl(proc: AppProcess, url: URL): void {
   sites.get(proc)?.lines.set(url.pathname, lineNow());
 }
 
-/** The path of the URL at which the site has this file of the process's version. */
+/** The path and the query of the URL at which the site has this file of the process's version. */
 export function publishedPath(proc: AppProcess, pathname: string): string {
   const site = sites.get(proc);
   return site?.deployment.publish(site.code, pathname) ?? pathname;
