@@ -16,7 +16,7 @@
 import { hash } from "node:crypto";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
-import { pathOfUrl, pathsInSite, urlBesideHtml } from "./bundle/urls.ts";
+import { isScript, pathOfUrl, pathsInSite, urlBesideHtml } from "./bundle/urls.ts";
 
 /** Whether a bundler would put a hash into this URL. A site may also have a folder of its own that is named assets. */
 export function isBesideModule(version: Code, pathname: string): boolean {
@@ -57,19 +57,24 @@ function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: Look
   return firstIn(codesOf(true), url, lookUp) === undefined ? firstIn(codesOf(false), url, lookUp) : undefined;
 }
 
-const isScript = /\.[cm]?[jt]sx?$/;
 const hashes = new WeakMap<Buffer, string>();
 
 const hashOf = (bytes: Buffer): string => hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
-const withHash = (pathname: string, bytes: Buffer): string => pathname.replace(/(?:\.[^./]*)?$/, `-${hashOf(bytes)}$&`);
+
+/** The URL of a file in the folder of the HTML file. Undefined if the site hides the file, or has another one at that URL. */
+function urlInSite(version: Code, path: string): string | undefined {
+  const url = urlBesideHtml(version.packed, path);
+  const served = url && pathsInSite(version.packed, url).find((one) => version.fileAt(one) !== undefined);
+  return served === path ? url : undefined;
+}
 
 export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
-  /** In an upgrade: the bytes of each file, by the path that `publish` has returned. */
-  readonly published: Map<string, Buffer> = new Map();
-  /** In an upgrade, by the path of a script's URL: the hash of the version that has used the URL first. */
-  private readonly firstScripts = new Map<string, string>();
+  /** The bytes of each file whose path has a hash, by that path. */
+  readonly hashedFiles: Map<string, Buffer> = new Map();
+  /** In an upgrade, by the path of a URL that `publish` has left plain: the hash of the file of the version that came first. */
+  private readonly firstHashes = new Map<string, string>();
   private readonly isUpgrade: boolean;
 
   constructor(isUpgrade: boolean) {
@@ -80,20 +85,17 @@ export class Deployment {
   publish(version: Code, pathname: string): string {
     if (!isBesideModule(version, pathname)) return pathname;
     const path = pathOfUrl(pathname)!;
-    if (isScript.test(pathname)) return this.isUpgrade ? this.publishScript(pathname, version.fileAt(path)) : pathname;
-    const inSite = urlBesideHtml(version.packed, path);
-    const bytes = this.isUpgrade || inSite !== undefined ? version.fileAt(path) : undefined;
-    if (bytes === undefined) return pathname;
-    const published =
-      inSite !== undefined && this.published.get(inSite)?.equals(bytes) !== false ? inSite : withHash(inSite ?? pathname, bytes);
-    if (this.isUpgrade) this.published.set(published, bytes);
-    return published;
-  }
-
-  private publishScript(pathname: string, bytes: Buffer | undefined): string {
-    if (bytes === undefined) return pathname;
+    const inSite = isScript(pathname) ? undefined : urlInSite(version, path);
+    const plain = inSite ?? pathname;
+    const bytes = this.isUpgrade ? version.fileAt(path) : undefined;
+    if (bytes === undefined) return plain;
     const own = hashOf(bytes);
-    return this.firstScripts.getOrInsert(pathname, own) === own ? pathname : `${pathname}?v=${own}`;
+    const mayBePlain = isScript(pathname) || inSite !== undefined;
+    if (mayBePlain && this.firstHashes.getOrInsert(plain, own) === own) return plain;
+    if (isScript(pathname)) return `${plain}?v=${own}`;
+    const hashed = plain.replace(/(?:\.[^./]*)?$/, `-${own}$&`);
+    this.hashedFiles.set(hashed, bytes);
+    return hashed;
   }
 
   /** A page of this role has begun to load. */
@@ -108,7 +110,8 @@ export class Deployment {
     const site = this.sites.get(url.origin);
     if (site === undefined) return firstIn([own], url, lookUp);
     const current = [...site.loaded[site.current].values()];
-    const isOwnFirst = current.includes(own) || current.some((version) => isBesideModule(version, url.pathname));
+    const isOfModule = this.firstHashes.has(url.pathname) || current.some((version) => isBesideModule(version, url.pathname));
+    const isOwnFirst = isOfModule || current.includes(own);
     return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own]), url, lookUp) ?? inLaggingRoles(site, url, lookUp);
   }
 

@@ -16,7 +16,7 @@ import { withGlobs } from "./glob.ts";
 import { codeOfHtml, type HtmlPage } from "./html.ts";
 import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
-import { urlPathOf } from "./urls.ts";
+import { isScript, urlPathOf } from "./urls.ts";
 import { findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
@@ -71,7 +71,9 @@ export class ModuleFiles {
     if (query.has("worker") || query.has("sharedworker")) return { contents: this.workerModule(file, query) };
     if (query.has("url") && /\.[cm]?js$/.test(file)) this.named.set(urlOfFile(file, this.root), file);
     if (query.has("raw")) return { contents: readCode(file).toString(), loader: "text" };
-    if (query.has("url") || isMedium.test(file)) return { contents: `module.exports = ${helpers}.fileUrl(${url});` };
+    // CommonJS serves both `import` and `require`, but esbuild may take a script for an ES module because of its name.
+    const exporting = isScript(file) ? "export default" : "module.exports =";
+    if (query.has("url") || isMedium.test(file)) return { contents: `${exporting} ${helpers}.fileUrl(${url});` };
     if (isStyle.test(file)) return { contents: `module.exports = ${JSON.stringify(valueOfStyle(file, query))};` };
     if (needsPlugin.test(file)) {
       const advice = 'run `vite build --sourcemap`, and name its output in `page`, such as "./dist/index.html"';

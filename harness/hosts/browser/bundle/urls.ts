@@ -9,6 +9,8 @@ export function urlPathOf(path: string): string {
   return encodeURI(path.startsWith("/app/public/") ? path.slice("/app/public".length) : path.replace(/^\/app/, "/assets"));
 }
 
+export const isScript = (path: string): boolean => /\.[cm]?[jt]sx?$/.test(path);
+
 /** The inverse of `urlPathOf`, for a file outside `public`. Undefined if no file can have this URL. */
 export function pathOfUrl(pathname: string): string | undefined {
   if (!pathname.startsWith("/assets/")) return undefined;

@@ -70,12 +70,22 @@ describe("a file beside a module of an HTML page", () => {
     [`${prefix}dist/index.html`]: '<script type="module" src="./assets/index.js"></script>',
     [`${prefix}dist/assets/data.txt`]: text,
     [`${prefix}dist/assets/index.js`]: `const url = new URL("data.txt", import.meta.url);
-      setInterval(async () => console.log(url.pathname, await (await fetch(url)).text()), 1000);`,
+      setInterval(async () => console.log(url.pathname, await (await fetch(url)).text()), 1000);
+      fetch("/assets/data.txt").then((response) => response.text()).then((text) => setTimeout(console.log, 3200, "composed", text));`,
   });
 
   it("has its URL in the site, as a build with a relative base expects", async () => {
     const { lines } = await runPage({ page: "", role: { page: "./dist/index.html" }, files: site("data") });
     expect(lines("tab")[0]).toBe("/assets/data.txt data");
+  });
+
+  it.each([
+    ["is in a hidden folder", "node_modules/.pnpm/data.txt"],
+    ["has the name of a file in public", "data.txt"],
+  ])("is served if it %s", async (_, path) => {
+    const page = `import url from "./${path}?url"; console.log(await (await fetch(url)).text());`;
+    const files = { "index.html": '<script type="module" src="/page.js"></script>', [path]: "own", "public/data.txt": "public" };
+    expect((await runPage({ page, role: { page: "./index.html" }, files })).lines("tab")).toEqual(["own"]);
   });
 
   it("gets another URL if an upgrade changes it", async () => {
@@ -92,7 +102,8 @@ describe("a file beside a module of an HTML page", () => {
       forMs: 5_000,
     });
     expect(lines("tab1")[2]).toMatch(/^\/assets\/data-\w{8}\.txt new$/);
-    expect(lines("tab2")[3]).toBe("/assets/data.txt old");
+    expect(lines("tab1")).toContain("composed new");
+    expect(lines("tab2")[4]).toBe("/assets/data.txt old");
   });
 });
 
@@ -101,4 +112,12 @@ it.each(["./logo.svg", "./data.json", "./data.json?raw", "./old.cjs"])("two impo
     console.log(first === second, first[Symbol.toStringTag], first.default !== undefined);`;
   const { lines } = await runPage({ page, files: { "logo.svg": "<svg/>", "data.json": "{}", "old.cjs": "module.exports = 1;" } });
   expect(lines("tab")).toEqual(["true Module true"]);
+});
+
+it.each(["task.js", "task.mjs", "task.cjs"])("a worker runs from the import of %s?url", async (name) => {
+  const { lines } = await runPage({
+    page: `import url from "./${name}?url"; new Worker(url);`,
+    files: { [name]: 'console.log("runs");' },
+  });
+  expect(lines("tab")).toEqual(["runs"]);
 });

@@ -92,8 +92,8 @@ function findFile(code: Code, pathname: string): { readonly path: string; readon
 export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer | undefined {
   const site = sites.get(scope.app);
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
-  const published = site.deployment.published.get(url.pathname);
-  if (published !== undefined) return published;
+  const hashed = site.deployment.hashedFiles.get(url.pathname);
+  if (hashed !== undefined) return hashed;
   const open = pageVersion === undefined ? (site.requesters.get(url.pathname) ?? []) : [pageVersion];
   const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
   return served.find((one) => one !== undefined)?.found.bytes;
