@@ -16,7 +16,7 @@
 import { hash } from "node:crypto";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
-import { isScript, pathOfUrl, pathsInSite, urlBesideHtml } from "./bundle/urls.ts";
+import { isScript, pathOfUrl, pathsAt, pathsInSite, urlBesideHtml } from "./bundle/urls.ts";
 
 /** Whether a bundler would put a hash into this URL. A site may also have a folder of its own that is named assets. */
 export function isBesideModule(version: Code, pathname: string): boolean {
@@ -64,7 +64,7 @@ const hashOf = (bytes: Buffer): string => hashes.getOrInsertComputed(bytes, () =
 /** The URL of a file in the folder of the HTML file. Undefined if the site hides the file, or has another one at that URL. */
 function urlInSite(version: Code, path: string): string | undefined {
   const url = urlBesideHtml(version.packed, path);
-  const served = url && pathsInSite(version.packed, url).find((one) => version.fileAt(one) !== undefined);
+  const served = url && pathsAt(version.packed, url).find((one) => version.fileAt(one) !== undefined);
   return served === path ? url : undefined;
 }
 

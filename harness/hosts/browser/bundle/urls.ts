@@ -28,6 +28,10 @@ export function pathsInSite({ site, document, entry }: PackedProgram, pathname: 
   return site.folders.map((folder) => `${folder}/${path}`);
 }
 
+/** All files that this path of a URL may mean. The first that exists is served. */
+export const pathsAt = (packed: PackedProgram, pathname: string): string[] =>
+  [pathOfUrl(pathname) ?? [], pathsInSite(packed, pathname)].flat();
+
 /** The path of the URL at which the folder of a page's HTML file has this file. Undefined for a file outside it, or for a page without HTML. */
 export function urlBesideHtml({ site, document }: PackedProgram, path: string): string | undefined {
   const folder = document && site?.folders.find((one) => path.startsWith(`${one}/`));

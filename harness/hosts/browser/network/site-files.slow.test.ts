@@ -82,9 +82,15 @@ describe("a file beside a module of an HTML page", () => {
   it.each([
     ["is in a hidden folder", "node_modules/.pnpm/data.txt"],
     ["has the name of a file in public", "data.txt"],
+    ["is in assets, and has a namesake at the top", "assets/data.txt"],
   ])("is served if it %s", async (_, path) => {
     const page = `import url from "./${path}?url"; console.log(await (await fetch(url)).text());`;
-    const files = { "index.html": '<script type="module" src="/page.js"></script>', [path]: "own", "public/data.txt": "public" };
+    const files = {
+      "index.html": '<script type="module" src="/page.js"></script>',
+      "data.txt": "top",
+      [path]: "own",
+      "public/data.txt": "public",
+    };
     expect((await runPage({ page, role: { page: "./index.html" }, files })).lines("tab")).toEqual(["own"]);
   });
 

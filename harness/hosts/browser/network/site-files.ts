@@ -13,7 +13,7 @@ import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
-import { pathOfUrl, pathsInSite } from "../bundle/urls.ts";
+import { pathOfUrl, pathsAt } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
@@ -79,7 +79,7 @@ const pathOf = (scope: Scope, url: URL): string | undefined =>
   url.origin === scope.url.origin ? pathOfUrl(url.pathname) : undefined;
 
 function findFile(code: Code, pathname: string): { readonly path: string; readonly bytes: Buffer } | undefined {
-  for (const path of [pathOfUrl(pathname) ?? [], pathsInSite(code.packed, pathname)].flat()) {
+  for (const path of pathsAt(code.packed, pathname)) {
     const { entry, document } = code.packed;
     // The entry's path stands for its bundle.
     const bytes = path === entry && document !== undefined ? Buffer.from(document.html) : code.fileAt(path);

@@ -218,26 +218,29 @@ test.each(['const url = new URL("./data.txt", import.meta.url).href;', 'import u
   },
 );
 
-test("a cache keeps the versions of a script apart, and each still starts its own worker", async () => {
-  const page = `${register} const url = new URL("./task.js", import.meta.url); new Worker(url);
+test.each(['const url = new URL("./task.js", import.meta.url);', 'import url from "./task.js?worker&url";'])(
+  "a cache keeps the versions of a script apart, and each still starts its own worker: %s",
+  async (declaration) => {
+    const page = `${declaration} ${register} new Worker(url);
     setInterval(async () => console.log("fetched", /old|new/.exec(await (await fetch(url)).text())[0]), 1000);`;
-  const worker = `onactivate = () => clients.claim();
+    const worker = `onactivate = () => clients.claim();
     onfetch = (event) => event.request.url.includes("task") && event.respondWith(caches.open("files").then(async (cache) => {
       if (!(await cache.match(event.request))) await cache.add(event.request);
       return cache.match(event.request);
     }));`;
-  const app = `import { defineApp } from "seedquake/app";
+    const app = `import { defineApp } from "seedquake/app";
     export default defineApp({ roles: { tab: { page: "./page.js" }, admin: { page: "./page.js" } }, operate: () => 0 });`;
-  const files = {
-    ...{ "test.app.js": app, "public/sw.js": worker, "task.js": 'console.log("new");' },
-    ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
-    ...{ "old/public/sw.js": worker, "old/task.js": 'console.log("old");' },
-  };
-  const [faults, scenario] = [[{ upgrade: ["tab"], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
-  const { lines } = await runPage({ page, files, faults, scenario, forMs: 6_000 });
-  expect(lines("tab").slice(0, 5)).toEqual(["old", "fetched old", "fetched old", "new", "fetched new"]);
-  expect(lines("admin").slice(1, 6)).toEqual(Array(5).fill("fetched old"));
-});
+    const files = {
+      ...{ "test.app.js": app, "public/sw.js": worker, "task.js": 'console.log("new");' },
+      ...{ "old/package.json": '{ "type": "module" }', "old/test.app.js": app, "old/page.js": page },
+      ...{ "old/public/sw.js": worker, "old/task.js": 'console.log("old");' },
+    };
+    const [faults, scenario] = [[{ upgrade: ["tab"], at: "2500ms" }], { old: { app: "./old/test.app.js" } }];
+    const { lines } = await runPage({ page, files, faults, scenario, forMs: 6_000 });
+    expect(lines("tab").slice(0, 5)).toEqual(["old", "fetched old", "fetched old", "new", "fetched new"]);
+    expect(lines("admin").slice(1, 6)).toEqual(Array(5).fill("fetched old"));
+  },
+);
 
 test("an update still finds a script that the new version lacks", async () => {
   const page = `${register} const registration = await container.ready;
