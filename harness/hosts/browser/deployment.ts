@@ -1,28 +1,21 @@
 /**
  * Decides which version of a site serves a file during an upgrade.
  *
- * A web server has one version, which here is the version of the page of its origin that has loaded last. So an old tab or an old service worker gets the new
- * /config.json. Many deployments keep their earlier files, so a file that only one version has is served too.
+ * A web server has one version, which here is the version of the page of its origin that has loaded last. So an old tab or an old service
+ * worker gets the new /config.json. Many deployments keep their earlier files, so a file that only one version has is served too.
  *
- * A bundler puts a hash of the contents into the URL of a file beside a module, and so does an upgrade: /assets/data.txt becomes
- * /assets/data-1f0c3b7a.txt. That URL means the same bytes wherever it travels, as through a message or a cache. A URL that the page
- * composes itself has no hash, and the page gets that file from its own version. It also gets a script from there, because the path identifies the worker. The second
- * version of a script has its hash in the query, as in /assets/worker.js?v=1f0c3b7a, so that a cache keeps the two apart.
+ * A bundler puts a hash of the contents into the name of a file beside a module, and so does an upgrade: data.txt becomes data-1f0c3b7a.txt.
+ * Such a URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's script covers its imports.
+ * A URL that the page composes itself has no hash, and the page gets that file from its own version.
  *
- * A file in the folder of the HTML file may be the output of a build, whose service worker lists it by its URL in the site. So the file keeps that
- * URL, and gets a hash only if the other version has already used the URL for other bytes.
+ * A file in the folder of the HTML file may be the output of a build, whose service worker lists it by its site URL (see bundle/urls.ts). So
+ * the file keeps that URL, and gets a hash only if the other version has already used the URL for other contents.
  */
 
 import { hash } from "node:crypto";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
-import { isScript, pathOfUrl, pathsAt, pathsInSite, urlBesideHtml } from "./bundle/urls.ts";
-
-/** Whether a bundler would put a hash into this URL. A site may also have a folder of its own that is named assets. */
-export function isBesideModule(version: Code, pathname: string): boolean {
-  const isOfSite = (path: string): boolean => version.fileAt(path) !== undefined;
-  return pathOfUrl(pathname) !== undefined && !pathsInSite(version.packed, pathname).some(isOfSite);
-}
+import { pathOfUrl, pathsAt, urlBesideHtml, workerOfFile } from "./bundle/urls.ts";
 
 export interface Served<Found> {
   readonly version: Code;
@@ -32,10 +25,21 @@ export interface Served<Found> {
 /** Looks for the path of a URL in one version. */
 type LookUp<Found> = (version: Code, pathname: string) => Found | undefined;
 
+interface HashedFile {
+  /** The path of its URL without the hash. */
+  readonly plain: string;
+  /** The versions that have published it. */
+  readonly versions: Set<Code>;
+}
+
 interface Site {
   current: Version;
   /** For each version, by role: the code that a page has loaded. */
   readonly loaded: Readonly<Record<Version, Map<string, Code>>>;
+  /** By the path of a URL that has a hash. */
+  readonly hashed: Map<string, HashedFile>;
+  /** By the path of a site URL: the hash of the file of the version that has published it first. */
+  readonly firstHashes: Map<string, string>;
 }
 
 function firstIn<Found>(versions: Iterable<Code>, { pathname }: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
@@ -59,7 +63,13 @@ function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: Look
 
 const hashes = new WeakMap<Buffer, string>();
 
-const hashOf = (bytes: Buffer): string => hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
+/** Undefined if the version has no such file. */
+function hashOfFile(version: Code, path: string): string | undefined {
+  const worker = workerOfFile(version.packed, path);
+  if (worker !== undefined && !("error" in worker)) return worker.hash.slice(0, 8);
+  const bytes = version.fileAt(path);
+  return bytes && hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
+}
 
 /** The URL of a file in the folder of the HTML file. Undefined if the site hides the file, or has another one at that URL. */
 function urlInSite(version: Code, path: string): string | undefined {
@@ -71,36 +81,41 @@ function urlInSite(version: Code, path: string): string | undefined {
 export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
-  /** The bytes of each file whose path has a hash, by that path. */
-  readonly hashedFiles: Map<string, Buffer> = new Map();
-  /** In an upgrade, by the path of a URL that `publish` has left plain: the hash of the file of the version that came first. */
-  private readonly firstHashes = new Map<string, string>();
   private readonly isUpgrade: boolean;
 
   constructor(isUpgrade: boolean) {
     this.isUpgrade = isUpgrade;
   }
 
-  /** The path and the query of the URL that the code of `version` gets for a file. `pathname`: from `urlPathOf`. */
-  publish(version: Code, pathname: string): string {
-    if (!isBesideModule(version, pathname)) return pathname;
-    const path = pathOfUrl(pathname)!;
-    const inSite = isScript(pathname) ? undefined : urlInSite(version, path);
+  /** The path of the URL that the code of `version` gets for a file that it names by a module URL. Any other URL keeps its path. */
+  publish(version: Code, { origin, pathname }: URL): string {
+    const path = pathOfUrl(pathname);
+    if (path === undefined) return pathname;
+    const inSite = urlInSite(version, path);
     const plain = inSite ?? pathname;
-    const bytes = this.isUpgrade ? version.fileAt(path) : undefined;
-    if (bytes === undefined) return plain;
-    const own = hashOf(bytes);
-    const mayBePlain = isScript(pathname) || inSite !== undefined;
-    if (mayBePlain && this.firstHashes.getOrInsert(plain, own) === own) return plain;
-    if (isScript(pathname)) return `${plain}?v=${own}`;
+    const own = this.isUpgrade ? hashOfFile(version, path) : undefined;
+    if (own === undefined) return plain;
+    const site = this.sites.get(origin)!;
+    if (inSite !== undefined && site.firstHashes.getOrInsert(inSite, own) === own) return inSite;
     const hashed = plain.replace(/(?:\.[^./]*)?$/, `-${own}$&`);
-    this.hashedFiles.set(hashed, bytes);
+    site.hashed.getOrInsertComputed(hashed, () => ({ plain, versions: new Set() })).versions.add(version);
     return hashed;
+  }
+
+  /** Removes the hash that `publish` has put into a URL, if there is one. */
+  withoutHash(url: URL): URL {
+    const file = this.sites.get(url.origin)?.hashed.get(url.pathname);
+    return file === undefined ? url : Object.assign(new URL(url), { pathname: file.plain });
   }
 
   /** A page of this role has begun to load. */
   noteLoad({ origin }: URL, role: string, version: Version, code: Code): void {
-    const site = this.sites.getOrInsertComputed(origin, () => ({ current: version, loaded: { old: new Map(), new: new Map() } }));
+    const site = this.sites.getOrInsertComputed(origin, () => ({
+      current: version,
+      loaded: { old: new Map(), new: new Map() },
+      hashed: new Map(),
+      firstHashes: new Map(),
+    }));
     site.current = version;
     site.loaded[version].set(role, code);
   }
@@ -109,8 +124,10 @@ export class Deployment {
   find<Found>(own: Code, url: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
     const site = this.sites.get(url.origin);
     if (site === undefined) return firstIn([own], url, lookUp);
+    const publishers = site.hashed.get(url.pathname)?.versions;
+    if (publishers !== undefined) return firstIn(publishers.has(own) ? [own] : publishers, this.withoutHash(url), lookUp);
     const current = [...site.loaded[site.current].values()];
-    const isOfModule = this.firstHashes.has(url.pathname) || current.some((version) => isBesideModule(version, url.pathname));
+    const isOfModule = site.firstHashes.has(url.pathname) || pathOfUrl(url.pathname) !== undefined;
     const isOwnFirst = isOfModule || current.includes(own);
     return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own]), url, lookUp) ?? inLaggingRoles(site, url, lookUp);
   }

@@ -101,8 +101,9 @@ export class ModuleFiles {
   private workerModule(file: string, query: URLSearchParams): string {
     const url = urlOfFile(file, this.root);
     this.named.set(url, file);
-    if (query.has("url")) return `export default ${helpers}.fileUrl(${JSON.stringify(url)});`;
-    const create = `new ${query.has("worker") ? "Worker" : "SharedWorker"}(${JSON.stringify(url)}, { type: "module", name: options?.name })`;
+    const published = `${helpers}.fileUrl(${JSON.stringify(url)})`;
+    if (query.has("url")) return `export default ${published};`;
+    const create = `new ${query.has("worker") ? "Worker" : "SharedWorker"}(${published}, { type: "module", name: options?.name })`;
     return `export default function WorkerWrapper(options) { return ${create}; }`;
   }
 

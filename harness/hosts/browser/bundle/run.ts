@@ -60,16 +60,12 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
     FileUrl: new Proxy(URL, {
       construct(_, [name, base]: string[]) {
         const url = new URL(name!, base);
-        if (url.origin === origin) {
-          const { pathname, search } = new URL(publishedPath(proc, url.pathname), origin);
-          url.pathname = pathname;
-          if (search !== "") url.search += search.replace("?", url.search === "" ? "" : "&");
-        }
+        if (url.origin === origin) url.pathname = publishedPath(proc, url);
         noteFileUrl(proc, url);
         return url;
       },
     }),
-    fileUrl: (pathname) => publishedPath(proc, pathname),
+    fileUrl: (pathname) => publishedPath(proc, new URL(pathname, origin)),
     builtin,
     module: (path, make) => ({ run: (...args) => evaluateModule(proc, path, () => Object.values(make())[0]!(...args)) }),
     namespace,

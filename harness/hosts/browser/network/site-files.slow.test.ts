@@ -23,6 +23,12 @@ describe("the folder public", () => {
     expect([run.verdict, ...lines("tab")]).toEqual(["valid", "imported"]);
   });
 
+  it("may have a folder named assets, whose files have namesakes at the project's top", async () => {
+    const page = 'console.log(await (await fetch("/assets/config.json")).text());';
+    const { lines } = await runPage({ page, files: { "public/assets/config.json": "1", "config.json": "2" } });
+    expect(lines("tab")).toEqual(["1"]);
+  });
+
   it("is named where a worker's script is missing", async () => {
     const { run } = await runPage({ page: 'new Worker("/worker.js");' });
     expect(run.unknown).toContain("a file in the folder public beside page.js");
@@ -79,6 +85,28 @@ describe("a file beside a module of an HTML page", () => {
     expect(lines("tab")[0]).toBe("/assets/data.txt data");
   });
 
+  it("keeps that URL if the project's top has a file of the same name", async () => {
+    const { lines } = await runPage({
+      page: "",
+      role: { page: "./dist/index.html" },
+      files: { ...site("data"), "data.txt": "top" },
+    });
+    expect(lines("tab")[0]).toBe("/assets/data.txt data");
+  });
+
+  it("has its URL in the site if it is a script, so a service worker at the top of a build controls the page", async () => {
+    const files = {
+      "dist/index.html": '<script type="module" src="./assets/index.js"></script>',
+      "dist/assets/index.js": `new Worker(new URL("task.js", import.meta.url), { type: "module" });
+        setTimeout(() => navigator.serviceWorker.register(new URL("../sw.js", import.meta.url)).then(({ scope }) => console.log(scope)), 500);`,
+      "dist/assets/task.js": 'import { name } from "./name.js"; console.log(name, location.pathname);',
+      "dist/assets/name.js": 'export const name = "task";',
+      "dist/sw.js": "",
+    };
+    const { lines } = await runPage({ page: "", role: { page: "./dist/index.html" }, files });
+    expect(lines("tab")).toEqual(["task /assets/task.js", "https://app.test/"]);
+  });
+
   it.each([
     ["is in a hidden folder", "node_modules/.pnpm/data.txt"],
     ["has the name of a file in public", "data.txt"],
@@ -110,6 +138,87 @@ describe("a file beside a module of an HTML page", () => {
     expect(lines("tab1")[2]).toMatch(/^\/assets\/data-\w{8}\.txt new$/);
     expect(lines("tab1")).toContain("composed new");
     expect(lines("tab2")[4]).toBe("/assets/data.txt old");
+  });
+});
+
+describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (entry) => {
+  const register = 'navigator.serviceWorker.register("/sw.js"); const { active } = await navigator.serviceWorker.ready;';
+
+  /** Upgrades one of two tabs, and returns what that tab has printed. */
+  async function upgrade(filesOf) {
+    const role = { page: entry, tabs: 2 };
+    const common = {
+      "package.json": '{ "type": "module" }',
+      "index.html": '<script type="module" src="/main.js"></script>',
+      "test.app.js": `import { defineApp } from "seedquake/app";
+        export default defineApp({ roles: { tab: ${JSON.stringify(role)} }, operate: () => 0 });`,
+    };
+    const old = Object.entries({ ...common, ...filesOf("old") }).map(([name, text]) => [`old/${name}`, text]);
+    const files = { ...common, ...filesOf("new"), ...Object.fromEntries(old) };
+    const [faults, scenario] = [[{ upgrade: ["tab1"], at: "1500ms" }], { old: { app: "./old/test.app.js" } }];
+    const { lines, run } = await runPage({ page: "", files, faults, scenario });
+    return { lines: lines("tab1"), run };
+  }
+
+  it("a worker gets the query that the page appends to its URL, and keeps its name in the trace", async () => {
+    const { lines, run } = await upgrade((version) => ({
+      "main.js": 'import url from "./task.js?worker&url"; new Worker(url + "?db=notes");',
+      "task.js": `console.log("${version}", location.search);`,
+    }));
+    expect(lines).toEqual(["old ?db=notes", "new ?db=notes"]);
+    expect(new Set(JSON.stringify(run.trace).match(/worker task[\w.-]*/g))).toEqual(new Set(["worker task.js"]));
+  });
+
+  it.each([
+    ['import Task from "./task.js?sharedworker"; const { port } = new Task();'],
+    ['const { port } = new SharedWorker(new URL("./task.js", import.meta.url), { type: "module" });'],
+  ])("a new tab gets a shared worker of its own only if the code has changed, as in an import: %s", async (start) => {
+    const filesOf = (version) => ({
+      "main.js": `${start} port.onmessage = ({ data }) => console.log(data);`,
+      "task.js":
+        'import { version } from "./version.js"; let count = 0; onconnect = ({ source }) => source.postMessage(version + ++count);',
+      "version.js": `export const version = "${version}";`,
+    });
+    expect((await upgrade(filesOf)).lines[1]).toBe("new1");
+    expect((await upgrade(() => filesOf("same"))).lines[1]).toBe("same3");
+  });
+
+  it("a worker whose code has not changed gets the files of its page's version", async () => {
+    const { lines } = await upgrade((version) => ({
+      "main.js": 'import Task from "./task.js?worker"; new Task();',
+      "task.js": 'console.log(await (await fetch(new URL("./data.txt", import.meta.url))).text());',
+      "data.txt": version,
+    }));
+    expect(lines).toEqual(["old", "new"]);
+  });
+
+  it.each(["task.js?worker&url", "task.js?url", "data.txt?url", "assets/data.txt?url"])(
+    "an old service worker caches the new contents of %s, whose URL a new page has sent",
+    async (name) => {
+      const { lines } = await upgrade((version) => ({
+        "main.js": `import url from "./${name}"; ${register} active.postMessage(url);
+          setTimeout(async () => console.log(await (await caches.match(url)).text()), 500);`,
+        "public/sw.js": 'onmessage = (event) => event.waitUntil(caches.open("files").then((cache) => cache.add(event.data)));',
+        "data.txt": "// namesake",
+        "assets/data.txt": "// namesake",
+        [name.split("?")[0]]: `// ${version}`,
+      }));
+      expect(lines).toEqual(["// old", "// new"]);
+    },
+  );
+
+  it("a service worker is replaced if only a script beside it has changed, which it imports by URL", async () => {
+    const { lines } = await upgrade((version) => ({
+      "main.js": `${register.replace('"/sw.js"', 'new URL("./sw.js", import.meta.url), { scope: "/" }')}
+        const registration = await navigator.serviceWorker.ready;
+        navigator.serviceWorker.onmessage = ({ data }) => console.log(data);
+        await registration.update();
+        setTimeout(() => registration.active.postMessage(0), 500);`,
+      "sw.js": `import url from "./version.js?url"; importScripts(url);
+        oninstall = () => skipWaiting(); onmessage = ({ source }) => source.postMessage(self.version);`,
+      "version.js": `self.version = "${version}";`,
+    }));
+    expect(lines).toEqual(["old", "new"]);
   });
 });
 

@@ -13,7 +13,7 @@ import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
-import { pathOfUrl, pathsAt } from "../bundle/urls.ts";
+import { pathOfUrl, pathsAt, workerOfFile } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
@@ -67,10 +67,10 @@ export function noteFileUrl(proc: AppProcess, url: URL): void {
   sites.get(proc)?.lines.set(url.pathname, lineNow());
 }
 
-/** The path and the query of the URL at which the site has this file of the process's version. */
-export function publishedPath(proc: AppProcess, pathname: string): string {
+/** The path of the URL that the code of the process gets for a URL that it has made from one of its modules. */
+export function publishedPath(proc: AppProcess, url: URL): string {
   const site = sites.get(proc);
-  return site?.deployment.publish(site.code, pathname) ?? pathname;
+  return site?.deployment.publish(site.code, url) ?? url.pathname;
 }
 
 type Scope = Pick<NetworkScope, "app" | "url">;
@@ -92,8 +92,6 @@ function findFile(code: Code, pathname: string): { readonly path: string; readon
 export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer | undefined {
   const site = sites.get(scope.app);
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
-  const hashed = site.deployment.hashedFiles.get(url.pathname);
-  if (hashed !== undefined) return hashed;
   const open = pageVersion === undefined ? (site.requesters.get(url.pathname) ?? []) : [pageVersion];
   const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
   return served.find((one) => one !== undefined)?.found.bytes;
@@ -111,12 +109,20 @@ function classicScriptAt(code: Code, pathname: string): ClassicScript | undefine
   );
 }
 
+/** A module may name a script by its module URL, and get its site URL. */
+function namedScriptAt(code: Code, pathname: string): PackedWorker | undefined {
+  const named = code.packed.workers?.[pathname];
+  if (named !== undefined) return named;
+  const found = findFile(code, pathname);
+  return found && workerOfFile(code.packed, found.path);
+}
+
 /**
  * The script for a worker at this path of a URL: one that was bundled with the page, or any file of the site that needs no bundler. A
  * worker may compute a name, as Workbox does with `importScripts(name + ".js")`.
  */
 export function siteScriptAt(code: Code, pathname: string): PackedWorker | undefined {
-  const named = code.packed.workers?.[pathname];
+  const named = namedScriptAt(code, pathname);
   if (named !== undefined) return named;
   const script = classicScriptAt(code, pathname);
   return script?.needsBundler === false ? script.plain : undefined;
@@ -124,7 +130,7 @@ export function siteScriptAt(code: Code, pathname: string): PackedWorker | undef
 
 /** The script that `importScripts` gets. A classic script is not bundled, because its declarations must become global. */
 export function importedScriptAt(code: Code, pathname: string): PackedWorker | undefined {
-  return classicScriptAt(code, pathname)?.plain ?? code.packed.workers?.[pathname];
+  return classicScriptAt(code, pathname)?.plain ?? namedScriptAt(code, pathname);
 }
 
 /** Whether the URL was made from `import.meta.url`. If so, its file is observed as missing. */

@@ -79,7 +79,7 @@ export function importScript(scope: WorkerScope, { site, imported }: WorkerScrip
   const { load } = scope;
   const served =
     load.worker!.kind === "service"
-      ? importedScriptAt(site, url.pathname)
+      ? importedScriptAt(site, load.run.deployment.withoutHash(url).pathname)
       : load.run.deployment.find(load.site!, url, importedScriptAt)?.found;
   runnerOf(required(load, url, served), load)(scope, "classic");
 }

@@ -3,7 +3,6 @@
 import { defineHandlers } from "../../nodejs/events.ts";
 import { dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import { openChannel, unpack } from "../apis/ports.ts";
-import { isBesideModule } from "../deployment.ts";
 import type { PageLoad } from "../page-load.ts";
 import { readArguments } from "./constructors.ts";
 import { findScript } from "./scripts.ts";
@@ -21,8 +20,7 @@ class SharedWorkers {
   /** Starts the worker if it does not run. Returns undefined if it runs as another type of script. */
   join(load: PageLoad, given: Pick<WorkerOptions, "url" | "name" | "type">): WorkerThread | undefined {
     const script = findScript(load, given.url);
-    // A bundler puts a hash into the name of the file, so a page of a new version gets a worker of its own.
-    const key = JSON.stringify([given.url.href, given.name, isBesideModule(script.site, given.url.pathname) && script.hash]);
+    const key = JSON.stringify([given.url.href, given.name]);
     if (!this.running.has(key)) {
       const thread: WorkerThread = new WorkerThread(load, {
         ...given,

@@ -33,8 +33,9 @@ export interface WorkerOptions {
   forwardError?(init: Readonly<Record<string, unknown>>, report: () => void): void;
 }
 
-function labelOf({ kind, url, name }: WorkerOptions): string {
-  const file = url.protocol.startsWith("http") ? url.pathname.split("/").at(-1)! : "";
+/** It is the same in both versions of an upgrade. */
+function labelOf({ kind, url, name }: WorkerOptions, { run }: PageLoad): string {
+  const file = url.protocol.startsWith("http") ? run.deployment.withoutHash(url).pathname.split("/").at(-1)! : "";
   return [kind === "dedicated" ? "" : kind, "worker", file || name].filter((word) => word !== "").join(" ");
 }
 
@@ -61,7 +62,7 @@ export class WorkerThread implements Resident, WorkerIdentity {
 
   constructor(from: PageLoad, options: WorkerOptions) {
     this.kind = options.kind;
-    this.label = labelOf(options);
+    this.label = labelOf(options, from);
     this.options = options;
     this.from = from;
     this.profile = from.profile;

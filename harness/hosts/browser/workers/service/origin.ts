@@ -199,8 +199,9 @@ export class OriginWorkers {
     for (const { sync } of this.registrations.values()) sync.fireDue();
   }
 
-  /** The script that the site has at this URL now, whatever the version of the page that asks. */
-  private served(url: URL): WorkerScript | undefined {
+  /** The script that the site has at this URL now, whatever the version of the page that asks, and whatever the hash in the URL. */
+  private served(given: URL): WorkerScript | undefined {
+    const url = this.run.deployment.withoutHash(given);
     const served = this.run.deployment.findLatest(url, siteScriptAt);
     return served && findScript(this.lastPage, url, served.version);
   }

@@ -90,7 +90,9 @@ export class ServiceVersion {
   isSameAs({ hash, site }: WorkerScript): boolean {
     const isSame = (path: string): boolean =>
       importedScriptAt(this.script.site, path)?.hash === importedScriptAt(site, path)?.hash;
-    return hash === this.script.hash && [...this.script.imported].every((url) => isSame(new URL(url).pathname));
+    const { deployment } = this.registration.origin.run;
+    const paths = [...this.script.imported].map((url) => deployment.withoutHash(new URL(url)).pathname);
+    return hash === this.script.hash && paths.every(isSame);
   }
 
   setState(state: WorkerState): void {
