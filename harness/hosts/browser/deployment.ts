@@ -5,8 +5,8 @@
  * worker gets the new /config.json. Many deployments keep their earlier files, so a file that only one version has is served too.
  *
  * A bundler puts a hash of the contents into the name of a file beside a module, and so does an upgrade: data.txt becomes data-1f0c3b7a.txt.
- * Such a URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's script covers its imports.
- * A URL that the page composes itself has no hash, and the page gets that file from its own version.
+ * Such a URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's script covers its imports,
+ * and the files that it names. A URL that the page composes itself has no hash, and the page gets that file from its own version.
  *
  * A file in the folder of the HTML file may be the output of a build, whose service worker lists it by its site URL (see bundle/urls.ts). So
  * the file keeps that URL, and gets a hash only if the other version has already used the URL for other contents.

@@ -94,17 +94,14 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const script = isAbsolute(entry) && existsSync(entry) ? realpathSync.native(entry) : entry;
   const options = { ...given, root, from, site: html === undefined ? siteOfScript(script, from, root) : siteOfHtml(html.file) };
   const named = new NamedScripts(html?.base ?? "/", [...options.site.served, options.site.top]);
-  const { program, hash, inputs, ...rest } = await bundleOne(entry, options, named);
+  const { program, hash, inputs, namedFiles: _, ...rest } = await bundleOne(entry, options, named);
   if (html !== undefined) await checkConstants(dirname(html.file), program.sources[program.entry]!.code);
   for (const script of html?.document.scripts ?? [])
     if ("text" in script) findNamedScripts(script.text, script.file, root, named);
   // A build names its chunks in strings: the page to preload them, and a service worker to cache them.
   const isChunk = (url: string, file: string): boolean => html !== undefined && inputs.has(file) && url !== urlOfFile(file, root);
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
-  const workers = await bundleWorkers(named, options.root, isChunk, async (file) => {
-    const { program, hash } = await bundleOne(file, ofWorker, named);
-    return { program, hash };
-  });
+  const workers = await bundleWorkers(named, options.root, isChunk, (file) => bundleOne(file, ofWorker, named));
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
   if (html !== undefined)
     hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
@@ -150,6 +147,7 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
     program: packed,
     hash,
     inputs: new Set(Object.keys(paths).map((one) => resolve(from, one))),
+    namedFiles: files.namedFiles,
     entry: file,
     nodeUse: files.nodeUse,
   };

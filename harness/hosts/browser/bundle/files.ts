@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import type { Loader, OnLoadArgs, OnLoadResult, Plugin } from "esbuild";
 import { reportPaths } from "../../common/inputs.ts";
-import { BundleError, isOfUser, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
+import { BundleError, isOfUser } from "../../nodejs/modules/bundle.ts";
 import { factNamesIn, type NodeUse } from "../../nodejs/modules/node-use.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isTypeScript, Resolver } from "../../nodejs/modules/resolve.ts";
@@ -16,8 +16,8 @@ import { withGlobs } from "./glob.ts";
 import { codeOfHtml, type HtmlPage } from "./html.ts";
 import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
-import { isScript, urlPathOf } from "./urls.ts";
-import { findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
+import { isScript } from "./urls.ts";
+import { filesNamedIn, findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
 const isMedium = /\.(?:svg|png|jpe?g|gif|webp|avif|ico|woff2?|ttf|otf|mp[34]|wav|ogg|webm)$/;
@@ -40,6 +40,8 @@ export class ModuleFiles {
     name: "files",
     setup: (build) => build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args)),
   };
+  /** The real paths of the files whose URLs the loaded modules make. */
+  readonly namedFiles: Set<string> = new Set();
   private readonly root: string;
   private readonly named: NamedScripts;
   private readonly html: HtmlPage | undefined;
@@ -67,13 +69,12 @@ export class ModuleFiles {
       return { contents };
     }
     const query = new URLSearchParams(suffix);
-    const url = JSON.stringify(urlPathOf(toSimulatedPath(file, this.root)));
     if (query.has("worker") || query.has("sharedworker")) return { contents: this.workerModule(file, query) };
     if (query.has("url") && /\.[cm]?js$/.test(file)) this.named.set(urlOfFile(file, this.root), file);
     if (query.has("raw")) return { contents: readCode(file).toString(), loader: "text" };
     // CommonJS serves both `import` and `require`, but esbuild may take a script for an ES module because of its name.
     const exporting = isScript(file) ? "export default" : "module.exports =";
-    if (query.has("url") || isMedium.test(file)) return { contents: `${exporting} ${helpers}.fileUrl(${url});` };
+    if (query.has("url") || isMedium.test(file)) return { contents: `${exporting} ${this.codeOfUrl(file)};` };
     if (isStyle.test(file)) return { contents: `module.exports = ${JSON.stringify(valueOfStyle(file, query))};` };
     if (needsPlugin.test(file)) {
       const advice = 'run `vite build --sourcemap`, and name its output in `page`, such as "./dist/index.html"';
@@ -97,13 +98,18 @@ export class ModuleFiles {
     return { contents: isBare ? `${text}\nexport {};` : text, loader };
   }
 
+  /** An expression that gives the URL of a file. */
+  private codeOfUrl(file: string): string {
+    this.namedFiles.add(file);
+    return `${helpers}.fileUrl(${JSON.stringify(urlOfFile(file, this.root))})`;
+  }
+
   /** As in Vite, the default export is a constructor, or with `&url` the URL. */
   private workerModule(file: string, query: URLSearchParams): string {
-    const url = urlOfFile(file, this.root);
-    this.named.set(url, file);
-    const published = `${helpers}.fileUrl(${JSON.stringify(url)})`;
-    if (query.has("url")) return `export default ${published};`;
-    const create = `new ${query.has("worker") ? "Worker" : "SharedWorker"}(${published}, { type: "module", name: options?.name })`;
+    this.named.set(urlOfFile(file, this.root), file);
+    const url = this.codeOfUrl(file);
+    if (query.has("url")) return `export default ${url};`;
+    const create = `new ${query.has("worker") ? "Worker" : "SharedWorker"}(${url}, { type: "module", name: options?.name })`;
     return `export default function WorkerWrapper(options) { return ${create}; }`;
   }
 
@@ -116,6 +122,7 @@ export class ModuleFiles {
   private readScript(file: string): string {
     const text = readWithStandIns(file);
     findNamedScripts(text, file, this.root, this.named);
+    for (const other of filesNamedIn(text, file)) this.namedFiles.add(other);
     this.usesNode ||= file === ownModules.get("seedquake/node");
     // The map of a package may name sources that are not installed, or that seem to be the user's.
     if (!isOfUser(file)) return text.replace(/(?<=^\/[/*][#@] )sourceMappingURL=/gm, "");

@@ -6,12 +6,15 @@
  * A script that needs no bundler is also found during a run, without being named: see `siteScriptAt`.
  */
 
+import { hash } from "node:crypto";
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { orElse } from "../../../text/or-else.ts";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
+import { readCode } from "../../nodejs/modules/sources.ts";
 import { readClassicScript } from "./classic-script.ts";
-import { urlPathOf } from "./urls.ts";
+import { isScript, urlPathOf } from "./urls.ts";
 
 /** By the path of a URL: the file. */
 export class NamedScripts extends Map<string, string> {
@@ -27,34 +30,47 @@ export class NamedScripts extends Map<string, string> {
 }
 
 const besideModule =
-  /new\s+URL\(\s*(?:\/\*[^*]*\*\/\s*)?(["'`])([^"'`\s]+\.[cm]?[jt]sx?)(?:\?[^"'`]*)?\1\s*,\s*(?:""\s*\+\s*)?import\.meta\.url/g;
+  /new\s+URL\(\s*(?:\/\*[^*]*\*\/\s*)?(["'`])([^"'`?]+)(?:\?[^"'`]*)?\1\s*,\s*(?:""\s*\+\s*)?import\.meta\.url/g;
 const anyString = /(?<!\b(?:from|import|require)\s*\(?\s*)(["'`])([\w./@-]+\.[cm]?[jt]s)(?:\?[^"'`]*)?\1/g;
 
-const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+/** The real path of the first candidate that is a file. A name in code need not be a valid path. */
+function firstFile(candidates: readonly string[]): string | undefined {
+  const file = candidates.find((one) => orElse(() => statSync(one, { throwIfNoEntry: false })?.isFile(), false));
+  return file && realpathSync.native(file);
+}
 
 /** The path of the URL of a module or of a file beside it. */
 export const urlOfFile = (file: string, root: string): string => urlPathOf(toSimulatedPath(file, root));
 
+/** The names in `new URL(name, import.meta.url)`. */
+const namesOfUrls = (text: string): string[] =>
+  text.includes("import.meta.url") ? [...text.matchAll(besideModule)].map(([, , name]) => name!) : [];
+
+/** The real path of the file that a relative name means in the module `file`. */
+function fileBeside(file: string, name: string): string | undefined {
+  const other = resolve(dirname(file), name);
+  return firstFile([other, other.replace(/js$/, "ts")]);
+}
+
+/** The files beside the module `file` whose URLs its text makes. */
+export const filesNamedIn = (text: string, file: string): string[] =>
+  namesOfUrls(text).flatMap((name) => (name.startsWith("/") ? [] : (fileBeside(file, name) ?? [])));
+
 /** Adds the scripts that the text of `file` names. `isOfSite`: it is served from the site's folders, so its relative URLs lead there. */
 export function findNamedScripts(text: string, file: string, root: string, found: NamedScripts, isOfSite = false): void {
-  const add = (url: string, candidates: readonly string[]): void => {
-    const script = candidates.find(isFile);
-    if (script !== undefined) found.set(url, realpathSync.native(script));
+  // A name may be the text of a template, which need not be a valid URL.
+  const add = (name: string, base: string, fileAt: (url: string) => string | undefined): void => {
+    const url = URL.parse(name, `http://site${base}`)?.pathname;
+    const script = url && fileAt(url);
+    if (script) found.set(url, script);
   };
-  const addOfSite = (name: string): void => {
-    const url = new URL(name, `http://site${found.base}`).pathname;
-    const path = url.startsWith(found.base) ? url.slice(found.base.length) : url;
-    add(
-      url,
-      found.folders.map((folder) => join(folder, path)),
-    );
-  };
-  const addBeside = (name: string): void => {
-    const other = resolve(dirname(file), name);
-    add(new URL(name, `http://site${urlOfFile(file, root)}`).pathname, [other, other.replace(/js$/, "ts")]);
-  };
-  if (text.includes("import.meta.url"))
-    for (const [, , name] of text.matchAll(besideModule)) (name!.startsWith("/") ? addOfSite : addBeside)(name!);
+  const addOfSite = (name: string): void =>
+    add(name, found.base, (url) => {
+      const path = url.startsWith(found.base) ? url.slice(found.base.length) : url;
+      return firstFile(found.folders.map((folder) => join(folder, path)));
+    });
+  const addBeside = (name: string): void => add(name, urlOfFile(file, root), () => fileBeside(file, name));
+  for (const name of namesOfUrls(text).filter(isScript)) (name.startsWith("/") ? addOfSite : addBeside)(name);
   const imports = text.includes("importScripts");
   if (!isOfUser(file) && !imports) return;
   for (const [, , name] of text.matchAll(anyString)) {
@@ -63,26 +79,49 @@ export function findNamedScripts(text: string, file: string, root: string, found
   }
 }
 
+export interface WorkerBundle {
+  readonly program: PackedProgram;
+  /** Of its code. */
+  readonly hash: string;
+  /** The real paths of the files whose URLs it makes, such as a WebAssembly file or the script of another worker. */
+  readonly namedFiles: ReadonlySet<string>;
+}
+
+/** A bundler writes the hashed names of the files that a script names into the script. So a change in any of them changes the script. */
+function hashWithNamedFiles(file: string, bundles: ReadonlyMap<string, WorkerBundle>): string {
+  const reached = new Set([file]);
+  for (const one of reached) for (const next of bundles.get(one)?.namedFiles ?? []) reached.add(next);
+  const hashes = [...reached].map((one) => bundles.get(one)?.hash ?? hash("sha256", readCode(one)));
+  return hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16);
+}
+
 /** `named`: by the page. `bundle` adds to it what the script names in turn. `isChunk`: whether it is only a part of the page. */
 export async function bundleWorkers(
   named: NamedScripts,
   root: string,
   isChunk: (url: string, file: string) => boolean,
-  bundle: (file: string) => Promise<{ readonly program: PackedProgram; readonly hash: string }>,
+  bundle: (file: string) => Promise<WorkerBundle>,
 ): Promise<Record<string, PackedWorker>> {
+  const bundles = new Map<string, WorkerBundle>();
   const pack = async (url: string, file: string): Promise<PackedWorker> => {
     if (isOfUser(file)) reportPaths([file]);
     const script = readClassicScript(file, readFileSync(file), named.folders);
     if (script === undefined || script.needsBundler)
-      return bundle(file).catch((error: unknown) => {
+      try {
+        const bundled = await bundle(file);
+        bundles.set(file, bundled);
+        return { program: bundled.program, hash: bundled.hash };
+      } catch (error) {
         if (error instanceof BundleError) return { error: error.message, hash: "" };
         throw error;
-      });
+      }
     findNamedScripts(script.plain.text, file, root, named, url !== urlOfFile(file, root));
     return script.plain;
   };
   const workers: Record<string, PackedWorker> = {};
   // The loop also sees what is added meanwhile.
   for (const [url, file] of named) if (!isChunk(url, file)) workers[url] = await pack(url, file);
+  for (const [url, worker] of Object.entries(workers))
+    if ("program" in worker) workers[url] = { ...worker, hash: hashWithNamedFiles(named.get(url)!, bundles) };
   return Object.fromEntries(Object.entries(workers).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

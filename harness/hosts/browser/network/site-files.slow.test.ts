@@ -61,6 +61,11 @@ describe("files beside a module", () => {
     expect([run.verdict, ...lines("tab")]).toEqual(["valid", "3 true", "TypeError"]);
   });
 
+  it("may be named by a template whose text is not a URL", async () => {
+    const page = `const [host, port] = ["cdn.test", 81]; console.log(new URL(\`//\${host}:\${port}/a.js\`, import.meta.url).href);`;
+    expect((await runPage({ page })).lines("tab")).toEqual(["https://cdn.test:81/a.js"]);
+  });
+
   it("cost the run its verdict if they are missing, with the line that names them", async () => {
     const page = '\nconst url = new URL("./gone.wasm", import.meta.url);\nawait WebAssembly.instantiateStreaming(fetch(url));';
     const { run } = await runPage({ page });
@@ -183,10 +188,25 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     expect((await upgrade(() => filesOf("same"))).lines[1]).toBe("same3");
   });
 
+  it.each([
+    'const url = new URL("./data.txt", import.meta.url);',
+    'import url from "./data.txt?url";',
+    'import Inner from "./inner.js?worker"; const url = "/data.txt";',
+  ])("the URL of a script changes with a file that it names: %s", async (declaration) => {
+    const filesOf = (version) => ({
+      "main.js": 'import url from "./task.js?worker&url"; console.log(url);',
+      "task.js": `${declaration} fetch(url); self.Inner = typeof Inner;`,
+      "inner.js": 'fetch(new URL("./data.txt", import.meta.url)); new Worker(new URL("./task.js", import.meta.url));',
+      "data.txt": version,
+    });
+    expect(new Set((await upgrade(filesOf)).lines).size).toBe(2);
+    expect(new Set((await upgrade(() => filesOf("same"))).lines).size).toBe(1);
+  });
+
   it("a worker whose code has not changed gets the files of its page's version", async () => {
     const { lines } = await upgrade((version) => ({
       "main.js": 'import Task from "./task.js?worker"; new Task();',
-      "task.js": 'console.log(await (await fetch(new URL("./data.txt", import.meta.url))).text());',
+      "task.js": 'console.log(await (await fetch(new URL("./data" + ".txt", import.meta.url))).text());',
       "data.txt": version,
     }));
     expect(lines).toEqual(["old", "new"]);
