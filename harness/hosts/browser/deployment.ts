@@ -9,13 +9,14 @@
  * and the files that it names. A URL that the page composes itself has no hash, and the page gets that file from its own version.
  *
  * A file in the folder of the HTML file may be the output of a build, whose service worker lists it by its site URL (see bundle/urls.ts). So
- * the file keeps that URL, and gets a hash only if the other version has already used the URL for other contents.
+ * the file keeps that URL, and gets a hash only if the other version has already used the URL for other contents. A script keeps its module URL
+ * instead. That URL is the same for all pages of a project, whatever their folders, so they share a shared worker.
  */
 
 import { hash } from "node:crypto";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
-import { pathOfUrl, pathsAt, urlBesideHtml, workerOfFile } from "./bundle/urls.ts";
+import { isScript, pathOfUrl, pathsAt, urlBesideHtml } from "./bundle/urls.ts";
 
 export interface Served<Found> {
   readonly version: Code;
@@ -63,11 +64,11 @@ function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: Look
 
 const hashes = new WeakMap<Buffer, string>();
 
-/** Undefined if the version has no such file. */
-function hashOfFile(version: Code, path: string): string | undefined {
-  const worker = workerOfFile(version.packed, path);
+/** `pathname`: that of a module URL. Undefined if the version has no such file. */
+function hashOfFile(version: Code, pathname: string): string | undefined {
+  const worker = version.packed.workers?.[pathname];
   if (worker !== undefined && !("error" in worker)) return worker.hash.slice(0, 8);
-  const bytes = version.fileAt(path);
+  const bytes = version.fileAt(pathOfUrl(pathname)!);
   return bytes && hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
 }
 
@@ -91,9 +92,9 @@ export class Deployment {
   publish(version: Code, { origin, pathname }: URL): string {
     const path = pathOfUrl(pathname);
     if (path === undefined) return pathname;
-    const inSite = urlInSite(version, path);
+    const inSite = isScript(path) ? undefined : urlInSite(version, path);
     const plain = inSite ?? pathname;
-    const own = this.isUpgrade ? hashOfFile(version, path) : undefined;
+    const own = this.isUpgrade ? hashOfFile(version, pathname) : undefined;
     if (own === undefined) return plain;
     const site = this.sites.get(origin)!;
     if (inSite !== undefined && site.firstHashes.getOrInsert(inSite, own) === own) return inSite;

@@ -8,7 +8,7 @@
 
 import { basename } from "node:path/posix";
 import { unescape as unescapeUrl } from "node:querystring";
-import type { PackedProgram, PackedWorker } from "../../nodejs/modules/bundle.ts";
+import type { PackedProgram } from "../../nodejs/modules/bundle.ts";
 
 const modulePrefix = "/assets/@project";
 
@@ -40,11 +40,6 @@ function pathsInSite({ site, document, entry }: PackedProgram, pathname: string)
 export function pathsAt(packed: PackedProgram, pathname: string): string[] {
   const path = pathOfUrl(pathname);
   return path === undefined ? pathsInSite(packed, pathname) : [path];
-}
-
-/** The worker's script that was bundled from this file, if a module names the file by its module URL. */
-export function workerOfFile({ workers = {} }: PackedProgram, path: string): PackedWorker | undefined {
-  return Object.entries(workers).find(([pathname]) => pathOfUrl(pathname) === path)?.[1];
 }
 
 /** The path of the URL at which the folder of a page's HTML file has this file. Undefined for a file outside it, or for a page without HTML. */

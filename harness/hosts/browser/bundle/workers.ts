@@ -7,7 +7,7 @@
  */
 
 import { hash } from "node:crypto";
-import { readFileSync, realpathSync, statSync } from "node:fs";
+import { globSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { orElse } from "../../../text/or-else.ts";
 import { reportPaths } from "../../common/inputs.ts";
@@ -52,9 +52,13 @@ function fileBeside(file: string, name: string): string | undefined {
   return firstFile([other, other.replace(/js$/, "ts")]);
 }
 
-/** The files beside the module `file` whose URLs its text makes. */
-export const filesNamedIn = (text: string, file: string): string[] =>
-  namesOfUrls(text).flatMap((name) => (name.startsWith("/") ? [] : (fileBeside(file, name) ?? [])));
+/** The files beside the module `file` whose URLs its text makes. As in Vite, a template that begins with text names every file that fits it. */
+export function filesNamedIn(text: string, file: string): string[] {
+  const expand = (name: string): string[] =>
+    name.includes("${") ? globSync(name.replace(/(?:\$\{[^}]*\})+/g, "*"), { cwd: dirname(file) }) : [name];
+  const names = namesOfUrls(text).filter((name) => !name.startsWith("/") && !name.startsWith("${"));
+  return names.flatMap(expand).flatMap((name) => fileBeside(file, name) ?? []);
+}
 
 /** Adds the scripts that the text of `file` names. `isOfSite`: it is served from the site's folders, so its relative URLs lead there. */
 export function findNamedScripts(text: string, file: string, root: string, found: NamedScripts, isOfSite = false): void {

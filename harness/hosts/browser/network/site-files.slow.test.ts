@@ -99,17 +99,36 @@ describe("a file beside a module of an HTML page", () => {
     expect(lines("tab")[0]).toBe("/assets/data.txt data");
   });
 
-  it("has its URL in the site if it is a script, so a service worker at the top of a build controls the page", async () => {
-    const files = {
-      "dist/index.html": '<script type="module" src="./assets/index.js"></script>',
-      "dist/assets/index.js": `new Worker(new URL("task.js", import.meta.url), { type: "module" });
-        setTimeout(() => navigator.serviceWorker.register(new URL("../sw.js", import.meta.url)).then(({ scope }) => console.log(scope)), 500);`,
-      "dist/assets/task.js": 'import { name } from "./name.js"; console.log(name, location.pathname);',
-      "dist/assets/name.js": 'export const name = "task";',
-      "dist/sw.js": "",
+  async function runRoles(roles, files) {
+    const app = `import { defineApp } from "seedquake/app";
+      export default defineApp({ roles: ${JSON.stringify(roles)}, operate: () => 0 });`;
+    const { lines } = await runPage({ page: "", files: { ...files, "test.app.js": app } });
+    return Object.keys(roles).flatMap(lines).sort();
+  }
+
+  const html = (src) => `<script type="module" src="${src}"></script>`;
+  const connect = 'new SharedWorker(new URL("./task.js", import.meta.url)).port.onmessage = ({ data }) => console.log(data);';
+  const counter = (name) => `let count = 0; onconnect = ({ source }) => source.postMessage("${name}" + ++count);`;
+
+  it("is one shared worker for pages in different folders and at different URLs", async () => {
+    const roles = {
+      top: { page: "./index.html" },
+      note: { page: "./index.html", url: "https://app.test/notes/42" },
+      admin: { page: "./admin/index.html" },
     };
-    const { lines } = await runPage({ page: "", role: { page: "./dist/index.html" }, files });
-    expect(lines("tab")).toEqual(["task /assets/task.js", "https://app.test/"]);
+    const pages = { "index.html": html("/src/main.js"), "admin/index.html": html("../src/main.js") };
+    expect(await runRoles(roles, { ...pages, "src/main.js": connect, "src/task.js": counter("a") })).toEqual(["a1", "a2", "a3"]);
+  });
+
+  it("is not the shared worker of another project that has a script of the same name", async () => {
+    const files = ["a", "b"].flatMap((name) => [
+      [`${name}/package.json`, '{ "type": "module" }'],
+      [`${name}/index.html`, html("/main.js")],
+      [`${name}/main.js`, connect],
+      [`${name}/task.js`, counter(name)],
+    ]);
+    const roles = { a: { page: "./a/index.html" }, b: { page: "./b/index.html" } };
+    expect(await runRoles(roles, Object.fromEntries(files))).toEqual(["a1", "b1"]);
   });
 
   it.each([
@@ -190,6 +209,7 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
 
   it.each([
     'const url = new URL("./data.txt", import.meta.url);',
+    `const url = new URL(\`./da\${location.hash}.txt\`, import.meta.url);`,
     'import url from "./data.txt?url";',
     'import Inner from "./inner.js?worker"; const url = "/data.txt";',
   ])("the URL of a script changes with a file that it names: %s", async (declaration) => {

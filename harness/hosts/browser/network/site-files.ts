@@ -1,8 +1,8 @@
 /**
  * Serves the files beside a page's modules, which a bundler would copy to the site. Like the page's script, they need no network.
  *
- * `new URL("./add.wasm", import.meta.url)` in src/page.js is /assets/src/add.wasm. The app's server may have routes below /assets too, so a
- * URL without a file goes to the network, unless the page has made it from `import.meta.url`.
+ * `new URL("./add.wasm", import.meta.url)` in src/page.js is /assets/@project/src/add.wasm. A URL without a file goes to the network,
+ * because the app's server may have a route for it, unless the page has made the URL from `import.meta.url` and a relative name.
  */
 
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
-import { pathOfUrl, pathsAt, workerOfFile } from "../bundle/urls.ts";
+import { pathOfUrl, pathsAt } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
@@ -109,20 +109,12 @@ function classicScriptAt(code: Code, pathname: string): ClassicScript | undefine
   );
 }
 
-/** A module may name a script by its module URL, and get its site URL. */
-function namedScriptAt(code: Code, pathname: string): PackedWorker | undefined {
-  const named = code.packed.workers?.[pathname];
-  if (named !== undefined) return named;
-  const found = findFile(code, pathname);
-  return found && workerOfFile(code.packed, found.path);
-}
-
 /**
  * The script for a worker at this path of a URL: one that was bundled with the page, or any file of the site that needs no bundler. A
  * worker may compute a name, as Workbox does with `importScripts(name + ".js")`.
  */
 export function siteScriptAt(code: Code, pathname: string): PackedWorker | undefined {
-  const named = namedScriptAt(code, pathname);
+  const named = code.packed.workers?.[pathname];
   if (named !== undefined) return named;
   const script = classicScriptAt(code, pathname);
   return script?.needsBundler === false ? script.plain : undefined;
@@ -130,7 +122,7 @@ export function siteScriptAt(code: Code, pathname: string): PackedWorker | undef
 
 /** The script that `importScripts` gets. A classic script is not bundled, because its declarations must become global. */
 export function importedScriptAt(code: Code, pathname: string): PackedWorker | undefined {
-  return classicScriptAt(code, pathname)?.plain ?? namedScriptAt(code, pathname);
+  return classicScriptAt(code, pathname)?.plain ?? code.packed.workers?.[pathname];
 }
 
 /** Whether the URL was made from `import.meta.url`. If so, its file is observed as missing. */

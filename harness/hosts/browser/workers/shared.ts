@@ -3,6 +3,7 @@
 import { defineHandlers } from "../../nodejs/events.ts";
 import { dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import { openChannel, unpack } from "../apis/ports.ts";
+import { pathOfUrl } from "../bundle/urls.ts";
 import type { PageLoad } from "../page-load.ts";
 import { readArguments } from "./constructors.ts";
 import { findScript } from "./scripts.ts";
@@ -20,7 +21,8 @@ class SharedWorkers {
   /** Starts the worker if it does not run. Returns undefined if it runs as another type of script. */
   join(load: PageLoad, given: Pick<WorkerOptions, "url" | "name" | "type">): WorkerThread | undefined {
     const script = findScript(load, given.url);
-    const key = JSON.stringify([given.url.href, given.name]);
+    // Two projects of one origin may have different scripts at the same module URL, to which a bundler would give different names.
+    const key = JSON.stringify([given.url.href, given.name, pathOfUrl(given.url.pathname) !== undefined && script.hash]);
     if (!this.running.has(key)) {
       const thread: WorkerThread = new WorkerThread(load, {
         ...given,
