@@ -4,19 +4,18 @@
  * A web server has one version, which here is the version of the page of its origin that has loaded last. So an old tab or an old service
  * worker gets the new /config.json. Many deployments keep their earlier files, so a file that only one version has is served too.
  *
- * A bundler puts a hash of the contents into the name of a file beside a module, and so does an upgrade: data.txt becomes data-1f0c3b7a.txt.
- * Such a URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's script covers its imports,
- * and the files that it names. A URL that the page composes itself has no hash, and the page gets that file from its own version.
+ * A bundler puts a hash of the contents into the name of a file beside a module. In an upgrade, a module URL gets such a hash too: data.txt
+ * becomes data-1f0c3b7a.txt. That URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's
+ * script covers its imports, and the files that it names. A module URL that the page composes itself has no hash, and the page gets that
+ * file from its own version.
  *
- * A file in the folder of the HTML file may be the output of a build, whose service worker lists it by its site URL (see bundle/urls.ts). So
- * the file keeps that URL, and gets a hash only if the other version has already used the URL for other contents. A script keeps its module URL
- * instead. That URL is the same for all pages of a project, whatever their folders, so they share a shared worker.
+ * A page that is served as it is (see bundle/as-served.ts) has only site URLs, which never get a hash.
  */
 
 import { hash } from "node:crypto";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
-import { isScript, pathOfUrl, pathsAt, urlBesideHtml } from "./bundle/urls.ts";
+import { pathOfUrl } from "./bundle/urls.ts";
 
 export interface Served<Found> {
   readonly version: Code;
@@ -39,8 +38,6 @@ interface Site {
   readonly loaded: Readonly<Record<Version, Map<string, Code>>>;
   /** By the path of a URL that has a hash. */
   readonly hashed: Map<string, HashedFile>;
-  /** By the path of a site URL: the hash of the file of the version that has published it first. */
-  readonly firstHashes: Map<string, string>;
 }
 
 function firstIn<Found>(versions: Iterable<Code>, { pathname }: URL, lookUp: LookUp<Found>): Served<Found> | undefined {
@@ -72,13 +69,6 @@ function hashOfFile(version: Code, pathname: string): string | undefined {
   return bytes && hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
 }
 
-/** The URL of a file in the folder of the HTML file. Undefined if the site hides the file, or has another one at that URL. */
-function urlInSite(version: Code, path: string): string | undefined {
-  const url = urlBesideHtml(version.packed, path);
-  const served = url && pathsAt(version.packed, url).find((one) => version.fileAt(one) !== undefined);
-  return served === path ? url : undefined;
-}
-
 export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
@@ -90,20 +80,15 @@ export class Deployment {
 
   /** The path of the URL that the code of `version` gets for a file that it names by a module URL. Any other URL keeps its path. */
   publish(version: Code, { origin, pathname }: URL): string {
-    const path = pathOfUrl(pathname);
-    if (path === undefined) return pathname;
-    const inSite = isScript(path) ? undefined : urlInSite(version, path);
-    const plain = inSite ?? pathname;
-    const own = this.isUpgrade ? hashOfFile(version, pathname) : undefined;
-    if (own === undefined) return plain;
-    const site = this.sites.get(origin)!;
-    if (inSite !== undefined && site.firstHashes.getOrInsert(inSite, own) === own) return inSite;
-    const hashed = plain.replace(/(?:\.[^./]*)?$/, `-${own}$&`);
-    site.hashed.getOrInsertComputed(hashed, () => ({ plain, versions: new Set() })).versions.add(version);
+    const own = this.isUpgrade && pathOfUrl(pathname) !== undefined ? hashOfFile(version, pathname) : undefined;
+    if (own === undefined) return pathname;
+    const hashed = pathname.replace(/(?:\.[^./]*)?$/, `-${own}$&`);
+    const file = this.sites.get(origin)!.hashed.getOrInsertComputed(hashed, () => ({ plain: pathname, versions: new Set() }));
+    file.versions.add(version);
     return hashed;
   }
 
-  /** Removes the hash that `publish` has put into a URL, if there is one. */
+  /** Removes the hash that `publish` has put into a URL. Returns the URL itself if it has none. */
   withoutHash(url: URL): URL {
     const file = this.sites.get(url.origin)?.hashed.get(url.pathname);
     return file === undefined ? url : Object.assign(new URL(url), { pathname: file.plain });
@@ -115,10 +100,15 @@ export class Deployment {
       current: version,
       loaded: { old: new Map(), new: new Map() },
       hashed: new Map(),
-      firstHashes: new Map(),
     }));
     site.current = version;
     site.loaded[version].set(role, code);
+  }
+
+  /** Whether the code of two pages is both old or both new. */
+  areOfOneVersion({ origin }: URL, first: Code, second: Code): boolean {
+    const versions = Object.values(this.sites.get(origin)?.loaded ?? {}).map((codes) => [...codes.values()]);
+    return versions.some((codes) => codes.includes(first) && codes.includes(second));
   }
 
   /** Finds what the site serves at a URL. `own`: the version of the page or the worker that requests it. */
@@ -128,8 +118,7 @@ export class Deployment {
     const publishers = site.hashed.get(url.pathname)?.versions;
     if (publishers !== undefined) return firstIn(publishers.has(own) ? [own] : publishers, this.withoutHash(url), lookUp);
     const current = [...site.loaded[site.current].values()];
-    const isOfModule = site.firstHashes.has(url.pathname) || pathOfUrl(url.pathname) !== undefined;
-    const isOwnFirst = isOfModule || current.includes(own);
+    const isOwnFirst = pathOfUrl(url.pathname) !== undefined || current.includes(own);
     return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own]), url, lookUp) ?? inLaggingRoles(site, url, lookUp);
   }
 

@@ -21,6 +21,7 @@ import {
 import type { NodeUse } from "../../nodejs/modules/node-use.ts";
 import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts";
+import { linkModules, urlsOfPage } from "./as-served.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
 import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
@@ -94,19 +95,27 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const script = isAbsolute(entry) && existsSync(entry) ? realpathSync.native(entry) : entry;
   const options = { ...given, root, from, site: html === undefined ? siteOfScript(script, from, root) : siteOfHtml(html.file) };
   const named = new NamedScripts(html?.base ?? "/", [...options.site.served, options.site.top]);
-  const { program, hash, inputs, namedFiles: _, ...rest } = await bundleOne(entry, options, named);
+  const { program, hash, modules, namedFiles: _, ...rest } = await bundleOne(entry, options, named);
   if (html !== undefined) await checkConstants(dirname(html.file), program.sources[program.entry]!.code);
   for (const script of html?.document.scripts ?? [])
     if ("text" in script) findNamedScripts(script.text, script.file, root, named);
   // A build names its chunks in strings: the page to preload them, and a service worker to cache them.
-  const isChunk = (url: string, file: string): boolean => html !== undefined && inputs.has(file) && url !== urlOfFile(file, root);
+  const isChunk = (url: string, file: string): boolean =>
+    html !== undefined && modules.has(file) && url !== urlOfFile(file, root);
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
-  const workers = await bundleWorkers(named, options.root, isChunk, (file) => bundleOne(file, ofWorker, named));
+  const allModules = new Map(modules);
+  const workers = await bundleWorkers(named, options.root, isChunk, async (file) => {
+    const bundled = await bundleOne(file, ofWorker, named);
+    for (const [one, linked] of bundled.modules) allModules.set(one, linked);
+    return bundled;
+  });
+  const urls = html && urlsOfPage(html, named, allModules, root);
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
   if (html !== undefined)
     hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
+  if (urls !== undefined) hashes.push(JSON.stringify(urls));
   const folders = options.site.served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
-  const site = { base: named.base, folders };
+  const site = { base: named.base, folders, urls };
   const name =
     hashes.length === 0
       ? hash
@@ -146,8 +155,8 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
   return {
     program: packed,
     hash,
-    inputs: new Set(Object.keys(paths).map((one) => resolve(from, one))),
-    namedFiles: files.namedFiles,
+    modules: linkModules(metafile, from, files.namedBy),
+    namedFiles: [...files.namedBy.values()].flat().map(([, one]) => one),
     entry: file,
     nodeUse: files.nodeUse,
   };

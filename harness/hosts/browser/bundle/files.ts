@@ -1,7 +1,7 @@
 /** Reads the files of a page for esbuild, and turns those that are not code into modules. */
 
 import { readFileSync } from "node:fs";
-import { dirname, relative } from "node:path";
+import { basename, dirname, relative } from "node:path";
 import type { Loader, OnLoadArgs, OnLoadResult, Plugin } from "esbuild";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser } from "../../nodejs/modules/bundle.ts";
@@ -11,6 +11,7 @@ import { isTypeScript, Resolver } from "../../nodejs/modules/resolve.ts";
 import { readCode, readWithStandIns } from "../../nodejs/modules/sources.ts";
 import { moduleSyntax, withDecoratorMetadataCached } from "../../nodejs/modules/translate.ts";
 import { wasmAsModule } from "../../nodejs/modules/wasm-imports.ts";
+import type { Link } from "./as-served.ts";
 import { withMapComment } from "./built-maps.ts";
 import { withGlobs } from "./glob.ts";
 import { codeOfHtml, type HtmlPage } from "./html.ts";
@@ -40,8 +41,8 @@ export class ModuleFiles {
     name: "files",
     setup: (build) => build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args)),
   };
-  /** The real paths of the files whose URLs the loaded modules make. */
-  readonly namedFiles: Set<string> = new Set();
+  /** By the real path of each loaded module: the files whose URLs it makes. */
+  readonly namedBy: Map<string, Link[]> = new Map();
   private readonly root: string;
   private readonly named: NamedScripts;
   private readonly html: HtmlPage | undefined;
@@ -65,7 +66,7 @@ export class ModuleFiles {
     if (isOfUser(file)) reportPaths([file]);
     if (file === this.html?.file) {
       const contents = codeOfHtml(this.html, suffix);
-      if (suffix !== "") this.scan(contents, file);
+      if (suffix !== "") this.scan(contents, file, suffix);
       return { contents };
     }
     const query = new URLSearchParams(suffix);
@@ -88,7 +89,7 @@ export class ModuleFiles {
       throw new BundleError(`${relative(process.cwd(), file)}: this cannot be bundled: it is not valid WebAssembly`);
     }
     const loader = `${isTypeScript(file) ? "ts" : "js"}${/\.[jt]sx$/.test(file) ? "x" : ""}` as Loader;
-    const text = await withGlobs(this.readScript(file), { file, loader, root: this.root });
+    const text = await withGlobs(this.readScript(file, suffix), { file, loader, root: this.root });
     // A substitute need not have the exports that the page never uses.
     const isPartial = pluginData === substitute && moduleSyntax.test(text);
     if (isPartial) return { contents: `${text}\nexport * from "${emptyModule}";`, loader };
@@ -100,7 +101,7 @@ export class ModuleFiles {
 
   /** An expression that gives the URL of a file. */
   private codeOfUrl(file: string): string {
-    this.namedFiles.add(file);
+    this.namedBy.set(`${file}?url`, [[basename(file), file]]);
     return `${helpers}.fileUrl(${JSON.stringify(urlOfFile(file, this.root))})`;
   }
 
@@ -114,15 +115,16 @@ export class ModuleFiles {
   }
 
   /** For an inline module. */
-  private scan(text: string, file: string): void {
+  private scan(text: string, file: string, suffix: string): void {
+    this.namedBy.set(file + suffix, filesNamedIn(text, file));
     findNamedScripts(text, file, this.root, this.named);
     for (const name of factNamesIn(text)) this.facts.add(name);
   }
 
-  private readScript(file: string): string {
+  private readScript(file: string, suffix: string): string {
     const text = readWithStandIns(file);
     findNamedScripts(text, file, this.root, this.named);
-    for (const other of filesNamedIn(text, file)) this.namedFiles.add(other);
+    this.namedBy.set(file + suffix, filesNamedIn(text, file));
     this.usesNode ||= file === ownModules.get("seedquake/node");
     // The map of a package may name sources that are not installed, or that seem to be the user's.
     if (!isOfUser(file)) return text.replace(/(?<=^\/[/*][#@] )sourceMappingURL=/gm, "");

@@ -13,6 +13,7 @@ import { reportPaths } from "../../common/inputs.ts";
 import { decodeText } from "../../common/variables.ts";
 import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts";
 import { isScriptType } from "../dom/limits.ts";
+import type { Link } from "./as-served.ts";
 import { mapBeside } from "./built-maps.ts";
 import { siteOfHtml } from "./site.ts";
 
@@ -22,6 +23,8 @@ export interface HtmlPage {
   readonly document: PackedDocument;
   /** What the bundle imports. An inline module is the HTML file with a query. */
   readonly modules: readonly string[];
+  /** The modules of its script elements, each with the path of its URL. */
+  readonly starts: readonly Link[];
   /** The first module of the app, whose tsconfig.json counts. */
   readonly main: string | undefined;
   /** By the query: the code of each inline module, on the lines that it has in the file. */
@@ -52,7 +55,7 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
       `${relative(process.cwd(), file)}: expected HTML, found an empty file; restore it, or build the app again`,
     );
   const { origin, pathname: base } = new URL(".", url);
-  const [modules, inline, scripts] = [[] as string[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
+  const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
   for (const { attrs, childNodes, sourceCodeLocation } of scriptsIn(parse(html, { sourceCodeLocationInfo: true }))) {
     const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
     if (!isScriptType(type) || nomodule !== undefined) continue;
@@ -61,7 +64,7 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
       const text = "\n".repeat(line - 1) + ((childNodes[0] as { value?: string } | undefined)?.value ?? "");
       if (type !== "module") scripts.push({ text, file });
       else {
-        modules.push(`${file}?script=${inline.size}`);
+        starts.push([new URL(url).pathname, `${file}?script=${inline.size}`]);
         inline.set(`?script=${inline.size}`, text);
       }
       continue;
@@ -85,14 +88,15 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     }
     // The app's server may generate a classic script.
     if (found === undefined) scripts.push({ url: src });
-    else if (type === "module") modules.push(found);
+    else if (type === "module") starts.push([address.pathname, realpathSync.native(found)]);
     else {
       reportPaths([found]);
       scripts.push({ text: decodeText(readFileSync(found)), file: found, map: mapBeside(found) });
     }
   }
+  const modules = starts.map(([, one]) => one);
   const main = modules.find((one) => !one.startsWith(file));
-  return { file, document: { html, scripts }, modules: files.toSpliced(at, 1, ...modules), main, inline, base };
+  return { file, document: { html, scripts }, modules: files.toSpliced(at, 1, ...modules), starts, main, inline, base };
 }
 
 /** The code of the bundle's entry, or of an inline module. A module that is only imported would be left out by `sideEffects: false`. */

@@ -4,8 +4,7 @@ import { evaluateModule, refuse } from "../../nodejs/builtins/refused.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { memoized } from "../../nodejs/modules/memoized.ts";
-import { noteFileUrl, publishedPath } from "../network/site-files.ts";
-import { urlPathOf } from "./urls.ts";
+import { noteFileUrl, publishedPath, urlPathOfModule } from "../network/site-files.ts";
 
 /** What a bundle needs of the page in which it runs. */
 export interface ScriptHost extends Pick<Runtime, "proc" | "variables" | "builtin" | "rebindWith"> {
@@ -54,7 +53,7 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
     globals,
     env: { ...proc.env },
     meta: memoized((path) => {
-      const url = origin + urlPathOf(path);
+      const url = origin + urlPathOfModule(proc, path);
       return { url, env, resolve: (name: string) => new URL(name, url).href };
     }),
     FileUrl: new Proxy(URL, {

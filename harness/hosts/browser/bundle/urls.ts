@@ -1,14 +1,15 @@
 /**
  * The URLs of a page's files.
  *
- * Each file of the project has a *module URL*, such as /assets/@project/src/main.js, which `import.meta.url` gives. It keeps the folders, so a
- * URL relative to a module names the file beside that module. A file in `public` or in the folder of the HTML file has a *site URL*, such as
- * /src/main.js. The prefix of module URLs keeps the two kinds apart, because many sites have a folder of their own that is named assets.
+ * A file in `public` or in the folder of the HTML file has a *site URL*, such as /sw.js. So do the modules of a page that is served as it is
+ * (see as-served.ts). The modules of any other page would get their URLs from a bundler. Here each has a *module URL*, such as
+ * /assets/@project/src/main.js. It keeps the folders, so a URL relative to a module names the file beside that module. The prefix keeps
+ * the two kinds apart, because many sites have a folder of their own that is named assets.
  */
 
-import { basename } from "node:path/posix";
+import { basename, dirname } from "node:path/posix";
 import { unescape as unescapeUrl } from "node:querystring";
-import type { PackedProgram } from "../../nodejs/modules/bundle.ts";
+import type { PackedProgram, PackedSite } from "../../nodejs/modules/bundle.ts";
 
 const modulePrefix = "/assets/@project";
 
@@ -26,26 +27,33 @@ export function pathOfUrl(pathname: string): string | undefined {
   return /\0|[/\\]\.\.(?:[/\\]|$)/.test(path) ? undefined : path;
 }
 
+/** Pairs of the path of a URL, with a slash at its end, and a folder that is served there. */
+type Mounts = readonly (readonly [base: string, folder: string])[];
+
+const mountsBySite = new WeakMap<PackedSite, Mounts>();
+
+/** A server that has a module also has the files beside it, wherever the page's own URL is. */
+function mountsOf({ base, folders, urls = {} }: PackedSite): Mounts {
+  const ofModules = Object.entries(urls).map(([path, url]) => [url.replace(/[^/]*$/, ""), dirname(path)] as const);
+  const all = [...folders.map((folder) => [base, folder] as const), ...ofModules];
+  return [...new Map(all.map((mount) => [mount.join(), mount])).values()];
+}
+
 /** The files that the site of a page may have at this path of a URL, such as those in `public`. The top of the site is its HTML file. */
 function pathsInSite({ site, document, entry }: PackedProgram, pathname: string): string[] {
-  if (site === undefined || !pathname.startsWith(site.base)) return [];
-  const path = unescapeUrl(pathname.slice(site.base.length));
-  if (path === "") return document === undefined ? [] : [entry];
-  // A server does not serve hidden files, such as .env.
-  if (/\0|(?:^|[/\\])\.(?!well-known\/)/.test(path)) return [];
-  return site.folders.map((folder) => `${folder}/${path}`);
+  if (site === undefined) return [];
+  if (pathname === site.base) return document === undefined ? [] : [entry];
+  return mountsBySite.getOrInsertComputed(site, mountsOf).flatMap(([base, folder]) => {
+    const path = unescapeUrl(pathname.slice(base.length));
+    // A server does not serve hidden files, such as .env.
+    return !pathname.startsWith(base) || /\0|(?:^|[/\\])\.(?!well-known\/)/.test(path) ? [] : `${folder}/${path}`;
+  });
 }
 
 /** All files that this path of a URL may mean. The first that exists is served. */
 export function pathsAt(packed: PackedProgram, pathname: string): string[] {
   const path = pathOfUrl(pathname);
   return path === undefined ? pathsInSite(packed, pathname) : [path];
-}
-
-/** The path of the URL at which the folder of a page's HTML file has this file. Undefined for a file outside it, or for a page without HTML. */
-export function urlBesideHtml({ site, document }: PackedProgram, path: string): string | undefined {
-  const folder = document && site?.folders.find((one) => path.startsWith(`${one}/`));
-  return folder === undefined ? undefined : site!.base + encodeURI(path.slice(folder.length + 1));
 }
 
 /** For a message: the first folder whose files are served. An absolute path would differ between machines. */

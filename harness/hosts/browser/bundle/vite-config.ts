@@ -29,9 +29,12 @@ async function definedIn(file: string): Promise<string[]> {
   return names.filter((name) => !provided.test(name));
 }
 
+export const viteConfigIn = (folder: string): string | undefined =>
+  ["ts", "js", "mts", "mjs"].map((ending) => join(folder, `vite.config.${ending}`)).find(existsSync);
+
 /** `folder`: that of the HTML file. `code`: the page's bundle. @throws BundleError if it uses a constant of `define` */
 export async function checkConstants(folder: string, code: string): Promise<void> {
-  const file = ["ts", "js", "mts", "mjs"].map((ending) => join(folder, `vite.config.${ending}`)).find(existsSync);
+  const file = viteConfigIn(folder);
   if (file === undefined) return;
   reportPaths([file]);
   // The role's `env` can give the values of variables.

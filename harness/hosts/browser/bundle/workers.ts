@@ -13,6 +13,7 @@ import { orElse } from "../../../text/or-else.ts";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { readCode } from "../../nodejs/modules/sources.ts";
+import type { Link } from "./as-served.ts";
 import { readClassicScript } from "./classic-script.ts";
 import { isScript, urlPathOf } from "./urls.ts";
 
@@ -30,7 +31,7 @@ export class NamedScripts extends Map<string, string> {
 }
 
 const besideModule =
-  /new\s+URL\(\s*(?:\/\*[^*]*\*\/\s*)?(["'`])([^"'`?]+)(?:\?[^"'`]*)?\1\s*,\s*(?:""\s*\+\s*)?import\.meta\.url/g;
+  /new\s+URL\(\s*(?:\/\*[^*]*\*\/\s*)?(["'`])((?:\$\{[^}]*\}|\$(?!\{)|[^"'`?$])+)(?:\?[^"'`]*)?\1\s*,\s*(?:""\s*\+\s*)?import\.meta\.url/g;
 const anyString = /(?<!\b(?:from|import|require)\s*\(?\s*)(["'`])([\w./@-]+\.[cm]?[jt]s)(?:\?[^"'`]*)?\1/g;
 
 /** The real path of the first candidate that is a file. A name in code need not be a valid path. */
@@ -53,11 +54,14 @@ function fileBeside(file: string, name: string): string | undefined {
 }
 
 /** The files beside the module `file` whose URLs its text makes. As in Vite, a template that begins with text names every file that fits it. */
-export function filesNamedIn(text: string, file: string): string[] {
+export function filesNamedIn(text: string, file: string): Link[] {
   const expand = (name: string): string[] =>
     name.includes("${") ? globSync(name.replace(/(?:\$\{[^}]*\})+/g, "*"), { cwd: dirname(file) }) : [name];
   const names = namesOfUrls(text).filter((name) => !name.startsWith("/") && !name.startsWith("${"));
-  return names.flatMap(expand).flatMap((name) => fileBeside(file, name) ?? []);
+  return names.flatMap(expand).flatMap((name): Link[] => {
+    const other = fileBeside(file, name);
+    return other === undefined ? [] : [[name, other]];
+  });
 }
 
 /** Adds the scripts that the text of `file` names. `isOfSite`: it is served from the site's folders, so its relative URLs lead there. */
@@ -88,7 +92,7 @@ export interface WorkerBundle {
   /** Of its code. */
   readonly hash: string;
   /** The real paths of the files whose URLs it makes, such as a WebAssembly file or the script of another worker. */
-  readonly namedFiles: ReadonlySet<string>;
+  readonly namedFiles: readonly string[];
 }
 
 /** A bundler writes the hashed names of the files that a script names into the script. So a change in any of them changes the script. */

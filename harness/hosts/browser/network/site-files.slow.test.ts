@@ -99,6 +99,44 @@ describe("a file beside a module of an HTML page", () => {
     expect(lines("tab")[0]).toBe("/assets/data.txt data");
   });
 
+  it("has its URL in the site if it is a script, so a build's service worker controls the page, and a worker finds its files", async () => {
+    const files = {
+      "dist/index.html": '<script type="module" src="./assets/index.js"></script>',
+      "dist/assets/index.js": `new Worker(new URL("task.js", import.meta.url), { type: "module" });
+        setTimeout(() => navigator.serviceWorker.register(new URL("../sw.js", import.meta.url)).then(({ scope }) => console.log(scope)), 500);`,
+      "dist/assets/task.js": 'import { url } from "./chunk.js"; console.log(location.pathname, url);',
+      "dist/assets/chunk.js": "export const { url } = import.meta;",
+      "dist/sw.js": "",
+    };
+    const { lines } = await runPage({ page: "", role: { page: "./dist/index.html", url: "https://app.test/todo/" }, files });
+    expect(lines("tab")).toEqual(["/todo/assets/task.js https://app.test/todo/assets/chunk.js", "https://app.test/todo/"]);
+  });
+
+  it("is served at the URL of its module if the page's own URL is deeper", async () => {
+    const files = { ...site("data"), "dist/index.html": '<script type="module" src="/assets/index.js"></script>' };
+    const { lines } = await runPage({ page: "", role: { page: "./dist/index.html", url: "https://app.test/notes/42" }, files });
+    expect(lines("tab")[0]).toBe("/assets/data.txt data");
+  });
+
+  it.each([
+    ['import "./other.js"; import "seedquake/node"; () => import("lib");', {}, ""],
+    ['import "lib";', {}, "/assets/@project"],
+    ['import "./other";', {}, "/assets/@project"],
+    ['import "./style.css";', { "style.css": "" }, "/assets/@project"],
+    ['import "./other.js?url";', {}, "/assets/@project"],
+    ['new URL("./task.js", import.meta.url);', { "task.js": 'import "lib";' }, "/assets/@project"],
+    ["", { "vite.config.js": "export default {};" }, "/assets/@project"],
+  ])("has a module URL only if the page needs a bundler: %s %j", async (line, more, prefix) => {
+    const files = {
+      "index.html": '<script type="module" src="/page.js"></script>',
+      "node_modules/lib/index.js": "",
+      "other.js": "",
+      ...more,
+    };
+    const { lines } = await runPage({ page: `${line} console.log(import.meta.url);`, role: { page: "./index.html" }, files });
+    expect(lines("tab")).toEqual([`https://app.test${prefix}/page.js`]);
+  });
+
   async function runRoles(roles, files) {
     const app = `import { defineApp } from "seedquake/app";
       export default defineApp({ roles: ${JSON.stringify(roles)}, operate: () => 0 });`;
@@ -110,15 +148,22 @@ describe("a file beside a module of an HTML page", () => {
   const connect = 'new SharedWorker(new URL("./task.js", import.meta.url)).port.onmessage = ({ data }) => console.log(data);';
   const counter = (name) => `let count = 0; onconnect = ({ source }) => source.postMessage("${name}" + ++count);`;
 
-  it("is one shared worker for pages in different folders and at different URLs", async () => {
-    const roles = {
-      top: { page: "./index.html" },
-      note: { page: "./index.html", url: "https://app.test/notes/42" },
-      admin: { page: "./admin/index.html" },
-    };
-    const pages = { "index.html": html("/src/main.js"), "admin/index.html": html("../src/main.js") };
-    expect(await runRoles(roles, { ...pages, "src/main.js": connect, "src/task.js": counter("a") })).toEqual(["a1", "a2", "a3"]);
-  });
+  it.each([{}, { "vite.config.js": "export default {};" }])(
+    "is one shared worker for pages in different folders and at different URLs: %j",
+    async (config) => {
+      const roles = {
+        top: { page: "./index.html" },
+        note: { page: "./index.html", url: "https://app.test/notes/42" },
+        admin: { page: "./admin/index.html" },
+      };
+      const pages = { ...config, "index.html": html("/src/main.js"), "admin/index.html": html("../src/main.js") };
+      expect(await runRoles(roles, { ...pages, "src/main.js": connect, "src/task.js": counter("a") })).toEqual([
+        "a1",
+        "a2",
+        "a3",
+      ]);
+    },
+  );
 
   it("is not the shared worker of another project that has a script of the same name", async () => {
     const files = ["a", "b"].flatMap((name) => [
@@ -146,7 +191,7 @@ describe("a file beside a module of an HTML page", () => {
     expect((await runPage({ page, role: { page: "./index.html" }, files })).lines("tab")).toEqual(["own"]);
   });
 
-  it("gets another URL if an upgrade changes it", async () => {
+  it("keeps its URL in an upgrade of a build, so an old tab gets the new contents", async () => {
     const app = `import { defineApp } from "seedquake/app";
       export default defineApp({ roles: { tab: { page: "./dist/index.html", tabs: 2 } }, operate: () => 0 });`;
     const files = { ...site("new"), ...site("old", "old/"), "old/package.json": '{ "type": "module" }', "old/test.app.js": app };
@@ -159,9 +204,9 @@ describe("a file beside a module of an HTML page", () => {
       scenario,
       forMs: 5_000,
     });
-    expect(lines("tab1")[2]).toMatch(/^\/assets\/data-\w{8}\.txt new$/);
+    expect(lines("tab1")[2]).toBe("/assets/data.txt new");
     expect(lines("tab1")).toContain("composed new");
-    expect(lines("tab2")[4]).toBe("/assets/data.txt old");
+    expect([lines("tab2")[0], lines("tab2")[4]]).toEqual(["/assets/data.txt old", "/assets/data.txt new"]);
   });
 });
 
@@ -174,6 +219,7 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     const common = {
       "package.json": '{ "type": "module" }',
       "index.html": '<script type="module" src="/main.js"></script>',
+      "vite.config.js": "export default {};",
       "test.app.js": `import { defineApp } from "seedquake/app";
         export default defineApp({ roles: { tab: ${JSON.stringify(role)} }, operate: () => 0 });`,
     };
@@ -181,7 +227,7 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     const files = { ...common, ...filesOf("new"), ...Object.fromEntries(old) };
     const [faults, scenario] = [[{ upgrade: ["tab1"], at: "1500ms" }], { old: { app: "./old/test.app.js" } }];
     const { lines, run } = await runPage({ page: "", files, faults, scenario });
-    return { lines: lines("tab1"), run };
+    return { lines: lines("tab1"), ofOldTab: lines("tab2"), run };
   }
 
   it("a worker gets the query that the page appends to its URL, and keeps its name in the trace", async () => {
@@ -209,7 +255,7 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
 
   it.each([
     'const url = new URL("./data.txt", import.meta.url);',
-    `const url = new URL(\`./da\${location.hash}.txt\`, import.meta.url);`,
+    `const url = new URL(\`./da\${location.hash ?? ""}.txt\`, import.meta.url);`,
     'import url from "./data.txt?url";',
     'import Inner from "./inner.js?worker"; const url = "/data.txt";',
   ])("the URL of a script changes with a file that it names: %s", async (declaration) => {
@@ -246,6 +292,18 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
       expect(lines).toEqual(["// old", "// new"]);
     },
   );
+
+  it("an update finds nothing new at a URL that has a hash", async () => {
+    const oldPage = `const registration = await navigator.serviceWorker.register(url, { scope: "/" });
+      navigator.serviceWorker.onmessage = ({ data }) => console.log(data);
+      setTimeout(() => registration.update(), 2000);
+      setTimeout(() => registration.active.postMessage(0), 2800);`;
+    const { ofOldTab } = await upgrade((version) => ({
+      "main.js": `import url from "./sw.js?worker&url"; ${version === "old" ? oldPage : "console.log(url);"}`,
+      "sw.js": `oninstall = () => skipWaiting(); onmessage = ({ source }) => source.postMessage("${version}");`,
+    }));
+    expect(ofOldTab).toEqual(["old"]);
+  });
 
   it("a service worker is replaced if only a script beside it has changed, which it imports by URL", async () => {
     const { lines } = await upgrade((version) => ({

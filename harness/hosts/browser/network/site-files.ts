@@ -2,7 +2,7 @@
  * Serves the files beside a page's modules, which a bundler would copy to the site. Like the page's script, they need no network.
  *
  * `new URL("./add.wasm", import.meta.url)` in src/page.js is /assets/@project/src/add.wasm. A URL without a file goes to the network,
- * because the app's server may have a route for it, unless the page has made the URL from `import.meta.url` and a relative name.
+ * because the app's server may have a route for it, unless it is a module URL that the page has made from `import.meta.url`.
  */
 
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
-import { pathOfUrl, pathsAt } from "../bundle/urls.ts";
+import { pathOfUrl, pathsAt, urlPathOf } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
@@ -67,6 +67,11 @@ export function noteFileUrl(proc: AppProcess, url: URL): void {
   sites.get(proc)?.lines.set(url.pathname, lineNow());
 }
 
+/** The path of `import.meta.url` in the module at this path. */
+export function urlPathOfModule(proc: AppProcess, path: string): string {
+  return sites.get(proc)?.code.packed.site?.urls?.[path] ?? urlPathOf(path);
+}
+
 /** The path of the URL that the code of the process gets for a URL that it has made from one of its modules. */
 export function publishedPath(proc: AppProcess, url: URL): string {
   const site = sites.get(proc);
@@ -109,12 +114,20 @@ function classicScriptAt(code: Code, pathname: string): ClassicScript | undefine
   );
 }
 
+/** A script that a module names by a relative URL is packed under its module URL, also in a page that is served as it is. */
+function namedScriptAt(code: Code, pathname: string): PackedWorker | undefined {
+  const { workers = {}, site } = code.packed;
+  if (Object.hasOwn(workers, pathname) || site?.urls === undefined) return workers[pathname];
+  const path = findFile(code, pathname)?.path;
+  return path === undefined ? undefined : Object.entries(workers).find(([url]) => pathOfUrl(url) === path)?.[1];
+}
+
 /**
  * The script for a worker at this path of a URL: one that was bundled with the page, or any file of the site that needs no bundler. A
  * worker may compute a name, as Workbox does with `importScripts(name + ".js")`.
  */
 export function siteScriptAt(code: Code, pathname: string): PackedWorker | undefined {
-  const named = code.packed.workers?.[pathname];
+  const named = namedScriptAt(code, pathname);
   if (named !== undefined) return named;
   const script = classicScriptAt(code, pathname);
   return script?.needsBundler === false ? script.plain : undefined;
@@ -122,7 +135,7 @@ export function siteScriptAt(code: Code, pathname: string): PackedWorker | undef
 
 /** The script that `importScripts` gets. A classic script is not bundled, because its declarations must become global. */
 export function importedScriptAt(code: Code, pathname: string): PackedWorker | undefined {
-  return classicScriptAt(code, pathname)?.plain ?? code.packed.workers?.[pathname];
+  return classicScriptAt(code, pathname)?.plain ?? namedScriptAt(code, pathname);
 }
 
 /** Whether the URL was made from `import.meta.url`. If so, its file is observed as missing. */

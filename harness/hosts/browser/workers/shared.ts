@@ -3,27 +3,31 @@
 import { defineHandlers } from "../../nodejs/events.ts";
 import { dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import { openChannel, unpack } from "../apis/ports.ts";
-import { pathOfUrl } from "../bundle/urls.ts";
 import type { PageLoad } from "../page-load.ts";
 import { readArguments } from "./constructors.ts";
-import { findScript } from "./scripts.ts";
+import { findScript, type WorkerScript } from "./scripts.ts";
 import { type WorkerOptions, WorkerThread } from "./thread.ts";
 
 interface Running {
+  /** Its URL and its name. */
+  readonly key: string;
   readonly thread: WorkerThread;
   readonly pages: Set<PageLoad>;
 }
 
 /** The shared workers of one origin in one profile. */
 class SharedWorkers {
-  private readonly running = new Map<string, Running>();
+  private readonly running = new Set<Running>();
 
   /** Starts the worker if it does not run. Returns undefined if it runs as another type of script. */
   join(load: PageLoad, given: Pick<WorkerOptions, "url" | "name" | "type">): WorkerThread | undefined {
     const script = findScript(load, given.url);
-    // Two projects of one origin may have different scripts at the same module URL, to which a bundler would give different names.
-    const key = JSON.stringify([given.url.href, given.name, pathOfUrl(given.url.pathname) !== undefined && script.hash]);
-    if (!this.running.has(key)) {
+    const key = JSON.stringify([given.url.href, given.name]);
+    // The roles of one origin may have different scripts at one URL. On one server, those would have different URLs.
+    const isOfOtherRole = ({ hash, site }: WorkerScript): boolean =>
+      hash !== script.hash && load.run.deployment.areOfOneVersion(load.url, site, script.site);
+    let running = this.running.values().find((one) => one.key === key && !isOfOtherRole(one.thread.options.script));
+    if (running === undefined) {
       const thread: WorkerThread = new WorkerThread(load, {
         ...given,
         kind: "shared",
@@ -31,10 +35,12 @@ class SharedWorkers {
         events: ["connect"],
         globals: () => ({ name: given.name, close: () => thread.close() }),
       });
-      thread.onEnd.push(() => this.running.delete(key));
-      this.running.set(key, { thread, pages: new Set() });
+      const started = { key, thread, pages: new Set<PageLoad>() };
+      thread.onEnd.push(() => this.running.delete(started));
+      this.running.add(started);
+      running = started;
     }
-    const { thread, pages } = this.running.get(key)!;
+    const { thread, pages } = running;
     if (thread.options.type !== given.type) return undefined;
     pages.add(load);
     load.onEnd.push(() => pages.delete(load) && pages.size === 0 && thread.end("orphan"));

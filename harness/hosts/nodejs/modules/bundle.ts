@@ -46,10 +46,19 @@ export interface PackedProgram extends Packed {
   readonly pageGlobals?: readonly string[];
   /** Set for the script of a page: the scripts that it may run as workers, by the paths of their URLs. */
   readonly workers?: Readonly<Record<string, PackedWorker>>;
-  /** Set for the script of a page: the folders that are served at the path `base`, as the program sees them. */
-  readonly site?: { readonly base: string; readonly folders: readonly string[] };
+  /** Set for the script of a page. */
+  readonly site?: PackedSite;
   /** Set for a page that is an HTML file. */
   readonly document?: PackedDocument;
+}
+
+/** Its paths are those that the program sees. */
+export interface PackedSite {
+  readonly base: string;
+  /** They are served at the path `base`. */
+  readonly folders: readonly string[];
+  /** Set for a page that needs no bundler. By the path of each module, and of each file that a module names: the path of its URL. */
+  readonly urls?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface PackedDocument {

@@ -156,11 +156,11 @@ export class OriginWorkers {
 
   update(registration: Registration, settle: Settle): void {
     this.enqueue(registration.scope, (finish) => {
-      const choice = registration.isRegistered ? registration.newest?.choice : undefined;
-      const script = choice && this.isOnline ? this.served(choice.url) : undefined;
-      if (script !== undefined) registration.update(choice!, script, settle, finish);
+      const newest = registration.isRegistered ? registration.newest : undefined;
+      const script = newest && this.isOnline ? this.updateOf(newest) : undefined;
+      if (script !== undefined) registration.update(newest!.choice, script, settle, finish);
       else {
-        settle(choice === undefined ? "Not found" : "An unknown error occurred when fetching the script.");
+        settle(newest === undefined ? "Not found" : "An unknown error occurred when fetching the script.");
         finish();
       }
     });
@@ -199,7 +199,17 @@ export class OriginWorkers {
     for (const { sync } of this.registrations.values()) sync.fireDue();
   }
 
-  /** The script that the site has at this URL now, whatever the version of the page that asks, and whatever the hash in the URL. */
+  /** What an update finds. The script at a URL with a hash never changes, but the scripts that it imports may. */
+  private updateOf({ choice: { url }, script }: ServiceVersion): WorkerScript | undefined {
+    const latest = this.served(url);
+    const hasHash = this.run.deployment.withoutHash(url) !== url;
+    return hasHash && latest?.hash !== script.hash ? script : latest;
+  }
+
+  /**
+   * The script that the site has at this URL now, whatever the version of the page that asks. The hash in the URL is ignored, because a
+   * simulated tab can load the old version again, which would bring the old worker back.
+   */
   private served(given: URL): WorkerScript | undefined {
     const url = this.run.deployment.withoutHash(given);
     const served = this.run.deployment.findLatest(url, siteScriptAt);

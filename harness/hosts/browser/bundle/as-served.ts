@@ -1,0 +1,95 @@
+/**
+ * Finds out whether a page can be served as it is, and which URLs its modules then have.
+ *
+ * An HTML page is either a source, whose files get new names from a bundler, or it is *served as it is*: the output of a build, or a site
+ * without a bundler. The difference decides the scope of a service worker, what a precache list matches, and whether two versions of a
+ * shared worker meet. A page is served as it is if a browser could load all of its modules, and those of the workers that they name, and
+ * if it has no configuration of Vite.
+ *
+ * For example, dist/index.html has the script ./assets/index.js, which makes `new URL("../sw.js", import.meta.url)`. At /todo/, the module's
+ * URL is /todo/assets/index.js, and dist/sw.js is /todo/sw.js. If the module imported "react" or a style sheet, the page would be a source.
+ */
+
+import { basename, dirname, resolve, sep } from "node:path";
+import { unescape as unescapeUrl } from "node:querystring";
+import type { Metafile } from "esbuild";
+import { toSimulatedPath } from "../../nodejs/modules/bundle.ts";
+import { ownModules } from "../../nodejs/modules/own-modules.ts";
+import { pathOfUrl } from "./urls.ts";
+import { viteConfigIn } from "./vite-config.ts";
+
+/** A URL as code or HTML writes it, and the real path of the file that it means. */
+export type Link = readonly [name: string, file: string];
+
+export interface LinkedModule {
+  readonly needsBundler: boolean;
+  /** Its imports, and the files whose URLs it makes. */
+  readonly links: readonly Link[];
+}
+
+const isUrl = (name: string): boolean => /^\.{0,2}\//.test(name);
+const withoutQuery = (name: string): string => name.replace(/\?.*/, "");
+
+/** An inline module is its HTML file with a query. */
+const isForBrowsers = (file: string): boolean =>
+  /\.m?js$|\.html?$/i.test(withoutQuery(file)) && !/[?&](?:worker|sharedworker|url|raw)\b/.test(file);
+
+/** The modules of a bundle, by their real paths. `from`: esbuild's working folder. `namedBy`: the files whose URLs each module makes. */
+export function linkModules(
+  { inputs }: Metafile,
+  from: string,
+  namedBy: ReadonlyMap<string, readonly Link[]>,
+): Map<string, LinkedModule> {
+  const modules = new Map<string, LinkedModule>();
+  for (const [input, { imports }] of Object.entries(inputs)) {
+    const file = resolve(from, input);
+    const links = [...(namedBy.get(file) ?? [])];
+    let needsBundler = !isForBrowsers(file);
+    for (const { kind, path, original = path, external } of imports) {
+      // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
+      const isReached = kind === "import-statement" || (kind === "dynamic-import" && isUrl(original));
+      if (!isReached || external === true || ownModules.has(original)) continue;
+      needsBundler ||= !isUrl(original) || basename(unescapeUrl(original)) !== basename(path);
+      links.push([original, resolve(from, path)]);
+    }
+    modules.set(file, { needsBundler, links });
+  }
+  return modules;
+}
+
+/** By its real path: the path of the URL of each file that a browser reaches from `starts`. Undefined if one of them needs a bundler. */
+function urlsAsServed(starts: readonly Link[], modules: ReadonlyMap<string, LinkedModule>): Map<string, string> | undefined {
+  const urls = new Map(starts.map(([pathname, file]) => [file, pathname]));
+  // The loop also sees what is added meanwhile.
+  for (const [file, pathname] of urls) {
+    const { needsBundler = false, links = [] } = modules.get(file) ?? {};
+    if (needsBundler) return undefined;
+    for (const [name, next] of links) urls.getOrInsert(next, new URL(name, `http://site${pathname}`).pathname);
+  }
+  return urls;
+}
+
+/** The configuration is beside the HTML file or, in a project with several pages, in the folder that has all files of the page. */
+function hasViteConfig(html: string, files: Iterable<string>): boolean {
+  let top = dirname(html);
+  for (const file of files) while (!file.startsWith(top + sep) && top !== dirname(top)) top = dirname(top);
+  return [dirname(html), top].some((folder) => viteConfigIn(folder) !== undefined);
+}
+
+/**
+ * By their simulated paths: the paths of the URLs of the files of a page that is served as it is. Undefined for a source.
+ * `scripts`: the files that the page may run as workers, by the paths of their URLs.
+ */
+export function urlsOfPage(
+  html: { readonly file: string; readonly starts: readonly Link[] },
+  scripts: ReadonlyMap<string, string>,
+  modules: ReadonlyMap<string, LinkedModule>,
+  root: string,
+): Record<string, string> | undefined {
+  const ofPage = urlsAsServed(html.starts, modules);
+  if (ofPage === undefined || hasViteConfig(html.file, ofPage.keys())) return undefined;
+  // Any string may look like the site URL of a script, so such a script does not make the page a source.
+  const inSite = [...scripts].filter(([pathname]) => pathOfUrl(pathname) === undefined).sort();
+  const ofWorkers = inSite.flatMap((link) => [...(urlsAsServed([link], modules) ?? [])]);
+  return Object.fromEntries([...ofWorkers, ...ofPage].map(([file, pathname]) => [toSimulatedPath(file, root), pathname]));
+}
