@@ -35,11 +35,16 @@ type Handler = (...args: unknown[]) => unknown;
 
 const handlers = new WeakMap<object, Map<string, Handler | null>>();
 
+/** As the HTML standard says, a handler cancels its event by returning false. */
+function callHandler(handler: Handler, target: EventTarget, event: Event): void {
+  if (handler.call(target, event) === false) event.preventDefault();
+}
+
 /** Gives the instances of a class attributes such as `onmessage`. `call` invokes a handler. */
 export function defineHandlers(
   type: { readonly prototype: EventTarget },
   names: readonly string[],
-  call = (handler: Handler, target: EventTarget, event: Event): unknown => handler.call(target, event),
+  call: (handler: Handler, target: EventTarget, event: Event) => void = callHandler,
 ): void {
   for (const name of names) {
     Object.defineProperty(type.prototype, `on${name}`, {

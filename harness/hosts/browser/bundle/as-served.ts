@@ -4,17 +4,19 @@
  * An HTML page is either a source, whose files get new names from a bundler, or it is *served as it is*: the output of a build, or a site
  * without a bundler. The difference decides the scope of a service worker, what a precache list matches, and whether two versions of a
  * shared worker meet. A page is served as it is if a browser could load all of its modules, and those of the workers that they name, and
- * if it has no configuration of Vite.
+ * if its folder is not that of a Vite project.
  *
  * For example, dist/index.html has the script ./assets/index.js, which makes `new URL("../sw.js", import.meta.url)`. At /todo/, the module's
  * URL is /todo/assets/index.js, and dist/sw.js is /todo/sw.js. If the module imported "react" or a style sheet, the page would be a source.
  */
 
+import { globSync } from "node:fs";
 import { basename, dirname, resolve, sep } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import type { Metafile } from "esbuild";
 import { toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
+import { Resolver } from "../../nodejs/modules/resolve.ts";
 import { pathOfUrl } from "./urls.ts";
 import { viteConfigIn } from "./vite-config.ts";
 
@@ -34,23 +36,33 @@ const withoutQuery = (name: string): string => name.replace(/\?.*/, "");
 const isForBrowsers = (file: string): boolean =>
   /\.m?js$|\.html?$/i.test(withoutQuery(file)) && !/[?&](?:worker|sharedworker|url|raw)\b/.test(file);
 
+/** The modules that fit the pattern of an `import()` with a computed name. */
+function linksOfPattern(pattern: string, importer: string): Link[] {
+  const names = globSync(pattern, { cwd: dirname(importer) }).filter((name) => /\.m?js$/.test(name));
+  return names.sort().map((name) => [name, resolve(dirname(importer), name)]);
+}
+
 /** The modules of a bundle, by their real paths. `from`: esbuild's working folder. `namedBy`: the files whose URLs each module makes. */
 export function linkModules(
   { inputs }: Metafile,
   from: string,
   namedBy: ReadonlyMap<string, readonly Link[]>,
+  hasImportMap: boolean,
 ): Map<string, LinkedModule> {
   const modules = new Map<string, LinkedModule>();
   for (const [input, { imports }] of Object.entries(inputs)) {
     const file = resolve(from, input);
     const links = [...(namedBy.get(file) ?? [])];
     let needsBundler = !isForBrowsers(file);
-    for (const { kind, path, original = path, external } of imports) {
+    for (const { kind, path, original = path, external, with: attributes } of imports) {
+      if (external === true) links.push(...(isUrl(path) ? linksOfPattern(path, file) : []));
       // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
-      const isReached = kind === "import-statement" || (kind === "dynamic-import" && isUrl(original));
-      if (!isReached || external === true || ownModules.has(original)) continue;
-      needsBundler ||= !isUrl(original) || basename(unescapeUrl(original)) !== basename(path);
-      links.push([original, resolve(from, path)]);
+      else if (!isUrl(original)) needsBundler ||= kind === "import-statement" && !hasImportMap && !ownModules.has(original);
+      // A browser can import JSON with an attribute.
+      else if (kind !== "require-call" && attributes === undefined) {
+        needsBundler ||= basename(unescapeUrl(original)) !== basename(path);
+        links.push([original, resolve(from, path)]);
+      }
     }
     modules.set(file, { needsBundler, links });
   }
@@ -69,11 +81,17 @@ function urlsAsServed(starts: readonly Link[], modules: ReadonlyMap<string, Link
   return urls;
 }
 
-/** The configuration is beside the HTML file or, in a project with several pages, in the folder that has all files of the page. */
-function hasViteConfig(html: string, files: Iterable<string>): boolean {
+function isViteProject(folder: string): boolean {
+  const manifest = new Resolver().manifestAbove(folder);
+  const listsVite = manifest?.folder === folder && "vite" in { ...manifest.dependencies, ...manifest.devDependencies };
+  return listsVite || viteConfigIn(folder) !== undefined;
+}
+
+/** The project's folder is that of the HTML file or, in a project with several pages, the one that has all files of the page. */
+function isInViteProject(html: string, files: Iterable<string>): boolean {
   let top = dirname(html);
   for (const file of files) while (!file.startsWith(top + sep) && top !== dirname(top)) top = dirname(top);
-  return [dirname(html), top].some((folder) => viteConfigIn(folder) !== undefined);
+  return [dirname(html), top].some(isViteProject);
 }
 
 /**
@@ -87,7 +105,7 @@ export function urlsOfPage(
   root: string,
 ): Record<string, string> | undefined {
   const ofPage = urlsAsServed(html.starts, modules);
-  if (ofPage === undefined || hasViteConfig(html.file, ofPage.keys())) return undefined;
+  if (ofPage === undefined || isInViteProject(html.file, ofPage.keys())) return undefined;
   // Any string may look like the site URL of a script, so such a script does not make the page a source.
   const inSite = [...scripts].filter(([pathname]) => pathOfUrl(pathname) === undefined).sort();
   const ofWorkers = inSite.flatMap((link) => [...(urlsAsServed([link], modules) ?? [])]);

@@ -155,7 +155,7 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
   return {
     program: packed,
     hash,
-    modules: linkModules(metafile, from, files.namedBy),
+    modules: linkModules(metafile, from, files.namedBy, options.html?.hasImportMap === true),
     namedFiles: [...files.namedBy.values()].flat().map(([, one]) => one),
     entry: file,
     nodeUse: files.nodeUse,

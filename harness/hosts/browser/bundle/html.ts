@@ -25,6 +25,8 @@ export interface HtmlPage {
   readonly modules: readonly string[];
   /** The modules of its script elements, each with the path of its URL. */
   readonly starts: readonly Link[];
+  /** With an import map, a browser can import packages by their names. */
+  readonly hasImportMap: boolean;
   /** The first module of the app, whose tsconfig.json counts. */
   readonly main: string | undefined;
   /** By the query: the code of each inline module, on the lines that it has in the file. */
@@ -56,8 +58,10 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     );
   const { origin, pathname: base } = new URL(".", url);
   const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
+  let hasImportMap = false;
   for (const { attrs, childNodes, sourceCodeLocation } of scriptsIn(parse(html, { sourceCodeLocationInfo: true }))) {
     const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
+    hasImportMap ||= type === "importmap";
     if (!isScriptType(type) || nomodule !== undefined) continue;
     const line = sourceCodeLocation!.startTag!.endLine;
     if (src === undefined) {
@@ -96,7 +100,16 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
   }
   const modules = starts.map(([, one]) => one);
   const main = modules.find((one) => !one.startsWith(file));
-  return { file, document: { html, scripts }, modules: files.toSpliced(at, 1, ...modules), starts, main, inline, base };
+  return {
+    file,
+    document: { html, scripts },
+    modules: files.toSpliced(at, 1, ...modules),
+    starts,
+    hasImportMap,
+    main,
+    inline,
+    base,
+  };
 }
 
 /** The code of the bundle's entry, or of an inline module. A module that is only imported would be left out by `sideEffects: false`. */

@@ -4,6 +4,7 @@ import { type Content, textContent } from "../../../sim/model/contents.ts";
 import { failureBehind, isOwnAbort, markError } from "../../nodejs/fault-errors.ts";
 import type { PageFetch } from "../network/fetch.ts";
 import { createCachedResponse, headOf } from "../network/response.ts";
+import { urlOfRequest } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import { type CachedRequest, type Entry, matches, OriginCaches, type QueryOptions, StoredCache, variedNames } from "./entries.ts";
 
@@ -28,7 +29,7 @@ class Access {
 
   requestOf(input: unknown): CachedRequest {
     if (input instanceof Request) return { url: input.url, method: input.method, headers: Object.fromEntries(input.headers) };
-    return { url: new URL(String(input), this.load.url).href, method: "GET", headers: {} };
+    return { url: urlOfRequest(this.load, String(input)).href, method: "GET", headers: {} };
   }
 
   async perform<T>(work: () => T): Promise<T> {

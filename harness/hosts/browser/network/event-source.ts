@@ -5,6 +5,7 @@ import { defineHandlers } from "../../nodejs/events.ts";
 import { dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { PageFetch } from "./fetch.ts";
+import { urlOfRequest } from "./site-files.ts";
 
 const states = { CONNECTING: 0, OPEN: 1, CLOSED: 2 } as const;
 /** Chromium's wait before it reconnects, unless the server asks for another, in ms. */
@@ -24,7 +25,7 @@ class PageEventSource extends PageTarget {
     super();
     if (!URL.canParse(String(url), load.url.href))
       throw new DOMException(`Failed to construct 'EventSource': The URL '${String(url)}' is invalid.`, "SyntaxError");
-    this.url = new URL(String(url), load.url).href;
+    this.url = urlOfRequest(load, String(url)).href;
     this.withCredentials = withCredentials;
     this.#load = load;
     this.#fetch = fetch;

@@ -11,7 +11,7 @@ import { HttpClient } from "./http-client.ts";
 import { createRequestClass } from "./request-class.ts";
 import { createResponse } from "./response.ts";
 import type { NetworkScope } from "./scope.ts";
-import { fetchSiteFile } from "./site-files.ts";
+import { fetchSiteFile, urlOfRequest } from "./site-files.ts";
 import { transfer } from "./transfer.ts";
 
 /** The Fetch standard's limit for the bodies of all unfinished requests of a page that have `keepalive`, in bytes. */
@@ -65,7 +65,7 @@ export function createFetch(
 ): PageRequests {
   const client = new HttpClient(scope, builtin);
   const send: Send = (call, redirects) => fetchSiteFile(scope, call) ?? transfer(client, call, redirects);
-  const absolute = (input: unknown): URL | Request => (input instanceof Request ? input : new URL(String(input), scope.url));
+  const absolute = (input: unknown): URL | Request => (input instanceof Request ? input : urlOfRequest(scope, String(input)));
   let keepaliveBytes = 0;
   const request: StartRequest = async (input, init, onSent) => {
     const [given, unread] = readCall(absolute(input), init);

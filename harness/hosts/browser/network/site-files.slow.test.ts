@@ -66,6 +66,17 @@ describe("files beside a module", () => {
     expect((await runPage({ page })).lines("tab")).toEqual(["https://cdn.test:81/a.js"]);
   });
 
+  it("are found by a worker's relative URL, which otherwise begins at the folder assets, as in a build", async () => {
+    const files = {
+      "src/db/task.js":
+        'for (const url of ["./beside.txt", "../config.json"]) fetch(url).then((one) => one.text()).then(console.log);',
+      "src/db/beside.txt": "beside",
+      "public/config.json": "config",
+    };
+    const { lines } = await runPage({ page: 'new Worker(new URL("./src/db/task.js", import.meta.url));', files });
+    expect(lines("tab").sort()).toEqual(["beside", "config"]);
+  });
+
   it("cost the run its verdict if they are missing, with the line that names them", async () => {
     const page = '\nconst url = new URL("./gone.wasm", import.meta.url);\nawait WebAssembly.instantiateStreaming(fetch(url));';
     const { run } = await runPage({ page });
@@ -120,6 +131,9 @@ describe("a file beside a module of an HTML page", () => {
 
   it.each([
     ['import "./other.js"; import "seedquake/node"; () => import("lib");', {}, ""],
+    ['import data from "./data.json" with { type: "json" };', { "data.json": "1" }, ""],
+    ['import "lib";', { "index.html": '<script type="importmap">{}</script><script type="module" src="/page.js"></script>' }, ""],
+    ["", { "package.json": '{ "type": "module", "devDependencies": { "vite": "*" } }' }, "/assets/@project"],
     ['import "lib";', {}, "/assets/@project"],
     ['import "./other";', {}, "/assets/@project"],
     ['import "./style.css";', { "style.css": "" }, "/assets/@project"],
@@ -137,6 +151,17 @@ describe("a file beside a module of an HTML page", () => {
     expect(lines("tab")).toEqual([`https://app.test${prefix}/page.js`]);
   });
 
+  it("has its URL in the site if a computed name imports it", async () => {
+    const files = {
+      "index.html": '<script type="module" src="/page.js"></script>',
+      "views/a.js": "console.log(import.meta.url);",
+    };
+    const page = 'import("./views/" + (location.hash || "a") + ".js");';
+    expect((await runPage({ page, role: { page: "./index.html" }, files })).lines("tab")).toEqual([
+      "https://app.test/views/a.js",
+    ]);
+  });
+
   async function runRoles(roles, files) {
     const app = `import { defineApp } from "seedquake/app";
       export default defineApp({ roles: ${JSON.stringify(roles)}, operate: () => 0 });`;
@@ -148,7 +173,7 @@ describe("a file beside a module of an HTML page", () => {
   const connect = 'new SharedWorker(new URL("./task.js", import.meta.url)).port.onmessage = ({ data }) => console.log(data);';
   const counter = (name) => `let count = 0; onconnect = ({ source }) => source.postMessage("${name}" + ++count);`;
 
-  it.each([{}, { "vite.config.js": "export default {};" }])(
+  it.each([{}, { "vite.config.js": "export default {};" }, { "index.html": html("/src/main.js") + html("/a.ts"), "a.ts": "" }])(
     "is one shared worker for pages in different folders and at different URLs: %j",
     async (config) => {
       const roles = {
@@ -156,7 +181,7 @@ describe("a file beside a module of an HTML page", () => {
         note: { page: "./index.html", url: "https://app.test/notes/42" },
         admin: { page: "./admin/index.html" },
       };
-      const pages = { ...config, "index.html": html("/src/main.js"), "admin/index.html": html("../src/main.js") };
+      const pages = { "index.html": html("/src/main.js"), "admin/index.html": html("../src/main.js"), ...config };
       expect(await runRoles(roles, { ...pages, "src/main.js": connect, "src/task.js": counter("a") })).toEqual([
         "a1",
         "a2",

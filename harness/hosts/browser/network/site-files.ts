@@ -102,6 +102,17 @@ export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer |
   return served.find((one) => one !== undefined)?.found.bytes;
 }
 
+/**
+ * The URL of a request, which may be relative. A bundler puts every worker's script directly into the folder assets, so "../config.json"
+ * leads to the top of the site. A module URL is deeper, and is the base only for the files that are beside the script.
+ * @throws a TypeError for an invalid URL.
+ */
+export function urlOfRequest(scope: Scope, given: string): URL {
+  const url = new URL(given, scope.url);
+  if (pathOfUrl(scope.url.pathname) === undefined || siteFileAt(scope, url) !== undefined) return url;
+  return new URL(given, new URL(`${sites.get(scope.app)?.code.packed.site?.base ?? "/"}assets/`, scope.url));
+}
+
 const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();
 
 function classicScriptAt(code: Code, pathname: string): ClassicScript | undefined {

@@ -7,7 +7,7 @@ import { dispatch, dispatchInScript, hasListener, PageTarget } from "../apis/eve
 import { decodeText, progressEvent, progressTypes } from "../apis/file-reader.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { StartRequest } from "./fetch.ts";
-import { siteFileAt } from "./site-files.ts";
+import { siteFileAt, urlOfRequest } from "./site-files.ts";
 
 const states = { UNSENT: 0, OPENED: 1, HEADERS_RECEIVED: 2, LOADING: 3, DONE: 4 } as const;
 const responseTypes = ["", "arraybuffer", "blob", "document", "json", "text"];
@@ -105,7 +105,7 @@ class PageXhr extends XMLHttpRequestEventTarget {
     const load = this.#load;
     if (!/^[\w!#$%&'*+.^`|~-]+$/.test(String(method)) || !URL.canParse(String(url), load.url.href))
       throw new DOMException("Failed to execute 'open' on 'XMLHttpRequest': Invalid method or URL", "SyntaxError");
-    const target = new URL(String(url), load.url);
+    const target = urlOfRequest(load, String(url));
     if (user || password || target.username !== "")
       refuse("the simulated XMLHttpRequest does not answer a challenge for a password; set the header Authorization");
     this.#exchange?.controller.abort();

@@ -3,16 +3,32 @@
 import { defineHandlers } from "../../nodejs/events.ts";
 import { dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import { openChannel, unpack } from "../apis/ports.ts";
+import { pathOfUrl } from "../bundle/urls.ts";
 import type { PageLoad } from "../page-load.ts";
 import { readArguments } from "./constructors.ts";
-import { findScript, type WorkerScript } from "./scripts.ts";
+import { findScript } from "./scripts.ts";
 import { type WorkerOptions, WorkerThread } from "./thread.ts";
 
 interface Running {
-  /** Its URL and its name. */
-  readonly key: string;
   readonly thread: WorkerThread;
   readonly pages: Set<PageLoad>;
+}
+
+type Identity = Pick<WorkerOptions, "url" | "name" | "script">;
+
+/** A browser compares URLs and names. But the roles of one origin are prepared one by one, so their URLs may disagree as those of one server cannot. */
+function isSameWorker({ run }: PageLoad, first: Identity, second: Identity): boolean {
+  if (first.name !== second.name || first.url.search !== second.url.search) return false;
+  const isSameCode = first.script.hash === second.script.hash;
+  // Two roles may have different scripts at one URL.
+  if (first.url.href === second.url.href)
+    return isSameCode || !run.deployment.areOfOneVersion(first.url, first.script.site, second.script.site);
+  // Of two pages of one project, only one may need a bundler, and so have a module URL for the script.
+  return (
+    isSameCode &&
+    (pathOfUrl(first.url.pathname) === undefined) !== (pathOfUrl(second.url.pathname) === undefined) &&
+    first.script.site !== second.script.site
+  );
 }
 
 /** The shared workers of one origin in one profile. */
@@ -22,11 +38,7 @@ class SharedWorkers {
   /** Starts the worker if it does not run. Returns undefined if it runs as another type of script. */
   join(load: PageLoad, given: Pick<WorkerOptions, "url" | "name" | "type">): WorkerThread | undefined {
     const script = findScript(load, given.url);
-    const key = JSON.stringify([given.url.href, given.name]);
-    // The roles of one origin may have different scripts at one URL. On one server, those would have different URLs.
-    const isOfOtherRole = ({ hash, site }: WorkerScript): boolean =>
-      hash !== script.hash && load.run.deployment.areOfOneVersion(load.url, site, script.site);
-    let running = this.running.values().find((one) => one.key === key && !isOfOtherRole(one.thread.options.script));
+    let running = this.running.values().find(({ thread }) => isSameWorker(load, thread.options, { ...given, script }));
     if (running === undefined) {
       const thread: WorkerThread = new WorkerThread(load, {
         ...given,
@@ -35,7 +47,7 @@ class SharedWorkers {
         events: ["connect"],
         globals: () => ({ name: given.name, close: () => thread.close() }),
       });
-      const started = { key, thread, pages: new Set<PageLoad>() };
+      const started = { thread, pages: new Set<PageLoad>() };
       thread.onEnd.push(() => this.running.delete(started));
       this.running.add(started);
       running = started;

@@ -180,7 +180,7 @@ test.each(["key", "key.url"])(
       console.log("entries:", keys.length, (await cache.keys()).length);
     }, 6250);`;
     const worker = `onactivate = () => clients.claim();
-    onfetch = (event) => event.request.url.endsWith(".txt") && event.respondWith(caches.open("files").then(async (cache) => {
+    onfetch = (event) => !event.request.url.endsWith(".txt") || event.respondWith(caches.open("files").then(async (cache) => {
       if (!(await cache.match(event.request))) await cache.add(event.request);
       return cache.match(event.request);
     }));`;
@@ -224,7 +224,7 @@ test.each(['const url = new URL("./task.js", import.meta.url);', 'import url fro
     const page = `${declaration} ${register} new Worker(url);
     setInterval(async () => console.log("fetched", /old|new/.exec(await (await fetch(url)).text())[0]), 1000);`;
     const worker = `onactivate = () => clients.claim();
-    onfetch = (event) => event.request.url.includes("task") && event.respondWith(caches.open("files").then(async (cache) => {
+    onfetch = (event) => !event.request.url.includes("task") || event.respondWith(caches.open("files").then(async (cache) => {
       if (!(await cache.match(event.request))) await cache.add(event.request);
       return cache.match(event.request);
     }));`;
@@ -264,6 +264,15 @@ test("it handles the requests of a dedicated worker", async () => {
     "onactivate = () => clients.claim(); onfetch = (event) => event.respondWith(clients.get(event.clientId).then(({ type }) => new Response(type)));";
   const files = { "public/own.js": 'fetch("/any").then((response) => response.text()).then(console.log);' };
   expect((await run(page, worker, { files })).lines("tab")).toEqual(["worker"]);
+});
+
+test("a handler that returns false cancels the event, so the request fails", async () => {
+  const page = `container.oncontrollerchange = async () => {
+    for (const name of ["false", "other"]) console.log(await fetch("/data.txt?" + name).then(({ status }) => status, String));
+  };`;
+  const worker = 'onactivate = () => clients.claim(); onfetch = ({ request }) => !request.url.endsWith("false");';
+  const { lines } = await run(page, worker, { files: { "public/data.txt": "" } });
+  expect(lines("tab")).toEqual(["TypeError: Failed to fetch", "200"]);
 });
 
 test("a full disk makes a write to a cache fail", async () => {
