@@ -6,8 +6,8 @@
  *
  * A bundler puts a hash of the contents into the name of a file beside a module. In an upgrade, a module URL gets such a hash too: data.txt
  * becomes data-1f0c3b7a.txt. That URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's
- * script covers its imports, and the files that it names. A module URL that the page composes itself has no hash, and the page gets that
- * file from its own version.
+ * script covers its imports, the files that it names, and the variables of Vite that it reads. A module URL that the page composes itself
+ * has no hash, and the page gets that file from its own version.
  *
  * A page that is served as it is (see bundle/as-served.ts) has only site URLs, which never get a hash.
  */
@@ -59,12 +59,15 @@ function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: Look
   return firstIn(codesOf(true), url, lookUp) === undefined ? firstIn(codesOf(false), url, lookUp) : undefined;
 }
 
+type Variables = Readonly<Record<string, string | undefined>>;
+
 const hashes = new WeakMap<Buffer, string>();
 
 /** `pathname`: that of a module URL. Undefined if the version has no such file. */
-function hashOfFile(version: Code, pathname: string): string | undefined {
+function hashOfFile(version: Code, pathname: string, env: Variables): string | undefined {
   const worker = version.packed.workers?.[pathname];
-  if (worker !== undefined && !("error" in worker)) return worker.hash.slice(0, 8);
+  if (worker !== undefined && "program" in worker)
+    return hash("sha256", JSON.stringify([worker.hash, worker.variables.map((name) => env[name])])).slice(0, 8);
   const bytes = version.fileAt(pathOfUrl(pathname)!);
   return bytes && hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
 }
@@ -79,8 +82,8 @@ export class Deployment {
   }
 
   /** The path of the URL that the code of `version` gets for a file that it names by a module URL. Any other URL keeps its path. */
-  publish(version: Code, { origin, pathname }: URL): string {
-    const own = this.isUpgrade && pathOfUrl(pathname) !== undefined ? hashOfFile(version, pathname) : undefined;
+  publish(version: Code, { origin, pathname }: URL, env: Variables): string {
+    const own = this.isUpgrade && pathOfUrl(pathname) !== undefined ? hashOfFile(version, pathname, env) : undefined;
     if (own === undefined) return pathname;
     const hashed = pathname.replace(/(?:\.[^./]*)?$/, `-${own}$&`);
     const file = this.sites.get(origin)!.hashed.getOrInsertComputed(hashed, () => ({ plain: pathname, versions: new Set() }));

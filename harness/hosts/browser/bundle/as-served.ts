@@ -11,12 +11,12 @@
  */
 
 import { globSync } from "node:fs";
-import { basename, dirname, resolve, sep } from "node:path";
+import { basename, dirname, relative, resolve, sep } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import type { Metafile } from "esbuild";
 import { toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
-import { Resolver } from "../../nodejs/modules/resolve.ts";
+import { isInPackage, Resolver } from "../../nodejs/modules/resolve.ts";
 import { pathOfUrl } from "./urls.ts";
 import { viteConfigIn } from "./vite-config.ts";
 
@@ -56,15 +56,18 @@ export function linkModules(
     let needsBundler = !isForBrowsers(file);
     for (const { kind, path, original = path, external, with: attributes } of imports) {
       if (external === true) links.push(...(isUrl(path) ? linksOfPattern(path, file) : []));
+      else if (ownModules.has(original)) continue;
+      else if (!isUrl(original) && hasImportMap) links.push([`./${relative(dirname(input), path)}`, resolve(from, path)]);
       // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
-      else if (!isUrl(original)) needsBundler ||= kind === "import-statement" && !hasImportMap && !ownModules.has(original);
+      else if (!isUrl(original)) needsBundler ||= kind === "import-statement";
       // A browser can import JSON with an attribute.
       else if (kind !== "require-call" && attributes === undefined) {
         needsBundler ||= basename(unescapeUrl(original)) !== basename(path);
         links.push([original, resolve(from, path)]);
       }
     }
-    modules.set(file, { needsBundler, links });
+    // An import map may name another copy of a package than the installed one.
+    modules.set(file, { needsBundler: needsBundler && !(hasImportMap && isInPackage(file)), links });
   }
   return modules;
 }

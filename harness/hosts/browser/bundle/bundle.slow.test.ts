@@ -115,7 +115,7 @@ it("has the forms of import.meta.glob", async () => {
 it("gives a file the same URL by ?url and beside its module", async () => {
   const module = 'import url from "./a.bin?url"; console.log(url, new URL("./a.bin", import.meta.url).href);';
   expect(await linesOf('import "./src/b.js";', { "src/b.js": module, "src/a.bin": "" })).toEqual([
-    "/assets/@project/src/a.bin https://app.test/assets/@project/src/a.bin",
+    "/assets/@project/app/src/a.bin https://app.test/assets/@project/app/src/a.bin",
   ]);
 });
 

@@ -82,12 +82,12 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     // The source of a Vite project leaves the base out.
     const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
     const inSite = siteOfHtml(file).served.flatMap((folder) => names.map((name) => join(folder, name)));
-    // A URL cannot lead above the top of the site, but a server may serve a folder above that of the page.
-    const above = /^(?:\.\/)?\.\.\//.test(src) ? [join(dirname(file), unescapeUrl(src.replace(/[?#].*/, "")))] : [];
-    const found = [...inSite, ...above].find(isFile);
+    // A server may serve a folder above that of the page, even if the page's URL is at the top of the site.
+    const name = /^(?:\.\/)?\.\.\//.test(src) ? unescapeUrl(src.replace(/[?#].*/, "")) : relative(unescapeUrl(base), path);
+    const found = [...inSite, join(dirname(file), name)].find(isFile);
     if (found === undefined && type === "module") {
       const advice =
-        'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"';
+        'correct its path; if the app is built with a `base`, or the page is in a subfolder, end the role\'s `url` with that path, as in "https://app.test/base/"';
       throw new BundleError(`${relative(process.cwd(), file)}:${line}: there is no file for the script "${src}"; ${advice}`);
     }
     // The app's server may generate a classic script.

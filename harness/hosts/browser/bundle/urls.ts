@@ -3,7 +3,7 @@
  *
  * A file in `public` or in the folder of the HTML file has a *site URL*, such as /sw.js. So do the modules of a page that is served as it is
  * (see as-served.ts). The modules of any other page would get their URLs from a bundler. Here each has a *module URL*, such as
- * /assets/@project/src/main.js. It keeps the folders, so a URL relative to a module names the file beside that module. The prefix keeps
+ * /assets/@project/app/src/main.js. It keeps the folders, so a URL relative to a module names the file beside that module. The prefix keeps
  * the two kinds apart, because many sites have a folder of their own that is named assets.
  */
 
@@ -11,7 +11,9 @@ import { basename, dirname } from "node:path/posix";
 import { unescape as unescapeUrl } from "node:querystring";
 import type { PackedProgram, PackedSite } from "../../nodejs/modules/bundle.ts";
 
-const modulePrefix = "/assets/@project";
+/** No site has a URL below this path. It is one level above the project's files, so a URL that leads out of the project still begins with it. */
+export const reservedPrefix = "/assets/@project/";
+const modulePrefix = `${reservedPrefix}app`;
 
 /** `path`: as the program sees it. As in Vite, the folder `public` is the top of the site. */
 export function urlPathOf(path: string): string {

@@ -96,11 +96,17 @@ export interface WorkerBundle {
 }
 
 /** A bundler writes the hashed names of the files that a script names into the script. So a change in any of them changes the script. */
-function hashWithNamedFiles(file: string, bundles: ReadonlyMap<string, WorkerBundle>): string {
+function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): PackedWorker {
   const reached = new Set([file]);
   for (const one of reached) for (const next of bundles.get(one)?.namedFiles ?? []) reached.add(next);
   const hashes = [...reached].map((one) => bundles.get(one)?.hash ?? hash("sha256", readCode(one)));
-  return hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16);
+  const programs = [...reached].flatMap((one) => bundles.get(one)?.program ?? []);
+  const variables = programs.flatMap(({ sources, entry }) => sources[entry]!.code.match(/\bVITE_\w+/g) ?? []);
+  return {
+    program: bundles.get(file)!.program,
+    hash: hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16),
+    variables: [...new Set(variables)].sort(),
+  };
 }
 
 /** `named`: by the page. `bundle` adds to it what the script names in turn. `isChunk`: whether it is only a part of the page. */
@@ -111,14 +117,14 @@ export async function bundleWorkers(
   bundle: (file: string) => Promise<WorkerBundle>,
 ): Promise<Record<string, PackedWorker>> {
   const bundles = new Map<string, WorkerBundle>();
-  const pack = async (url: string, file: string): Promise<PackedWorker> => {
+  /** Undefined for a bundle, which can be packed only when the scripts that it names are known. */
+  const pack = async (url: string, file: string): Promise<PackedWorker | undefined> => {
     if (isOfUser(file)) reportPaths([file]);
     const script = readClassicScript(file, readFileSync(file), named.folders);
     if (script === undefined || script.needsBundler)
       try {
-        const bundled = await bundle(file);
-        bundles.set(file, bundled);
-        return { program: bundled.program, hash: bundled.hash };
+        bundles.set(file, await bundle(file));
+        return undefined;
       } catch (error) {
         if (error instanceof BundleError) return { error: error.message, hash: "" };
         throw error;
@@ -126,10 +132,10 @@ export async function bundleWorkers(
     findNamedScripts(script.plain.text, file, root, named, url !== urlOfFile(file, root));
     return script.plain;
   };
-  const workers: Record<string, PackedWorker> = {};
+  const packed = new Map<string, PackedWorker | undefined>();
   // The loop also sees what is added meanwhile.
-  for (const [url, file] of named) if (!isChunk(url, file)) workers[url] = await pack(url, file);
-  for (const [url, worker] of Object.entries(workers))
-    if ("program" in worker) workers[url] = { ...worker, hash: hashWithNamedFiles(named.get(url)!, bundles) };
-  return Object.fromEntries(Object.entries(workers).sort(([a], [b]) => (a < b ? -1 : 1)));
+  for (const [url, file] of named) if (!isChunk(url, file)) packed.set(url, await pack(url, file));
+  return Object.fromEntries(
+    [...packed.keys()].sort().map((url) => [url, packed.get(url) ?? packBundle(named.get(url)!, bundles)]),
+  );
 }

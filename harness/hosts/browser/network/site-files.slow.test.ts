@@ -66,16 +66,21 @@ describe("files beside a module", () => {
     expect((await runPage({ page })).lines("tab")).toEqual(["https://cdn.test:81/a.js"]);
   });
 
-  it("are found by a worker's relative URL, which otherwise begins at the folder assets, as in a build", async () => {
-    const files = {
-      "src/db/task.js":
-        'for (const url of ["./beside.txt", "../config.json"]) fetch(url).then((one) => one.text()).then(console.log);',
-      "src/db/beside.txt": "beside",
-      "public/config.json": "config",
-    };
-    const { lines } = await runPage({ page: 'new Worker(new URL("./src/db/task.js", import.meta.url));', files });
-    expect(lines("tab").sort()).toEqual(["beside", "config"]);
-  });
+  it.each(["task.js", "src/db/task.js"])(
+    "are found by a relative URL in %s, which otherwise begins at /assets/, as in a build",
+    async (name) => {
+      const files = {
+        [name]: `for (const url of ["./beside.txt", "../api/?a", new URL("../api/b", location.href)])
+        console.log(await (await fetch(url)).text());`,
+        [name.replace("task.js", "beside.txt")]: "beside",
+      };
+      const server =
+        'import { createServer } from "node:http"; createServer(({ url }, response) => response.end(url)).listen(80);';
+      const page = `setTimeout(() => new Worker(new URL("./${name}", import.meta.url), { type: "module" }), 500);`;
+      const { lines } = await runPage({ page, files, server, role: { url: "https://app.test/notes/42" } });
+      expect(lines("tab")).toEqual(["beside", "/api/?a", "/api/b"]);
+    },
+  );
 
   it("cost the run its verdict if they are missing, with the line that names them", async () => {
     const page = '\nconst url = new URL("./gone.wasm", import.meta.url);\nawait WebAssembly.instantiateStreaming(fetch(url));';
@@ -133,13 +138,13 @@ describe("a file beside a module of an HTML page", () => {
     ['import "./other.js"; import "seedquake/node"; () => import("lib");', {}, ""],
     ['import data from "./data.json" with { type: "json" };', { "data.json": "1" }, ""],
     ['import "lib";', { "index.html": '<script type="importmap">{}</script><script type="module" src="/page.js"></script>' }, ""],
-    ["", { "package.json": '{ "type": "module", "devDependencies": { "vite": "*" } }' }, "/assets/@project"],
-    ['import "lib";', {}, "/assets/@project"],
-    ['import "./other";', {}, "/assets/@project"],
-    ['import "./style.css";', { "style.css": "" }, "/assets/@project"],
-    ['import "./other.js?url";', {}, "/assets/@project"],
-    ['new URL("./task.js", import.meta.url);', { "task.js": 'import "lib";' }, "/assets/@project"],
-    ["", { "vite.config.js": "export default {};" }, "/assets/@project"],
+    ["", { "package.json": '{ "type": "module", "devDependencies": { "vite": "*" } }' }, "/assets/@project/app"],
+    ['import "lib";', {}, "/assets/@project/app"],
+    ['import "./other";', {}, "/assets/@project/app"],
+    ['import "./style.css";', { "style.css": "" }, "/assets/@project/app"],
+    ['import "./other.js?url";', {}, "/assets/@project/app"],
+    ['new URL("./task.js", import.meta.url);', { "task.js": 'import "lib";' }, "/assets/@project/app"],
+    ["", { "vite.config.js": "export default {};" }, "/assets/@project/app"],
   ])("has a module URL only if the page needs a bundler: %s %j", async (line, more, prefix) => {
     const files = {
       "index.html": '<script type="module" src="/page.js"></script>',
@@ -160,6 +165,25 @@ describe("a file beside a module of an HTML page", () => {
     expect((await runPage({ page, role: { page: "./index.html" }, files })).lines("tab")).toEqual([
       "https://app.test/views/a.js",
     ]);
+  });
+
+  it("has its URL in the site if an import map names its package", async () => {
+    const files = {
+      "index.html": '<script type="importmap">{}</script><script type="module" src="/page.js"></script>',
+      "node_modules/lib/index.js": "console.log(import.meta.url);",
+    };
+    const { lines } = await runPage({ page: 'import "lib";', role: { page: "./index.html" }, files });
+    expect(lines("tab")).toEqual(["https://app.test/node_modules/lib/index.js"]);
+  });
+
+  it("is served above the folder of a build's second page", async () => {
+    const files = { ...site("data"), "dist/admin/index.html": '<script type="module" src="/assets/index.js"></script>' };
+    const { lines } = await runPage({
+      page: "",
+      role: { page: "./dist/admin/index.html", url: "https://app.test/admin/" },
+      files,
+    });
+    expect(lines("tab")[0]).toBe("/assets/data.txt data");
   });
 
   async function runRoles(roles, files) {
@@ -292,6 +316,16 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     });
     expect(new Set((await upgrade(filesOf)).lines).size).toBe(2);
     expect(new Set((await upgrade(() => filesOf("same"))).lines).size).toBe(1);
+  });
+
+  it("the URL of a script changes only with the variables that it reads", async () => {
+    const filesWith = (name) => (version) => ({
+      "main.js": 'import url from "./task.js?worker&url"; console.log(url);',
+      "task.js": "console.log(import.meta.env.VITE_USED);",
+      ".env": `${name}=${version}`,
+    });
+    expect(new Set((await upgrade(filesWith("VITE_USED"))).lines).size).toBe(2);
+    expect(new Set((await upgrade(filesWith("VITE_OTHER"))).lines).size).toBe(1);
   });
 
   it("a worker whose code has not changed gets the files of its page's version", async () => {

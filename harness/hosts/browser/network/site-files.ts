@@ -1,19 +1,19 @@
 /**
  * Serves the files beside a page's modules, which a bundler would copy to the site. Like the page's script, they need no network.
  *
- * `new URL("./add.wasm", import.meta.url)` in src/page.js is /assets/@project/src/add.wasm. A URL without a file goes to the network,
+ * `new URL("./add.wasm", import.meta.url)` in src/page.js is /assets/@project/app/src/add.wasm. A URL without a file goes to the network,
  * because the app's server may have a route for it, unless it is a module URL that the page has made from `import.meta.url`.
  */
 
 import { join } from "node:path";
-import { extname } from "node:path/posix";
+import { dirname, extname, relative } from "node:path/posix";
 import { type AppProcess, outsideProcess } from "../../nodejs/app-process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
 import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
-import { pathOfUrl, pathsAt, urlPathOf } from "../bundle/urls.ts";
+import { pathOfUrl, pathsAt, reservedPrefix, urlPathOf } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
@@ -75,7 +75,7 @@ export function urlPathOfModule(proc: AppProcess, path: string): string {
 /** The path of the URL that the code of the process gets for a URL that it has made from one of its modules. */
 export function publishedPath(proc: AppProcess, url: URL): string {
   const site = sites.get(proc);
-  return site?.deployment.publish(site.code, url) ?? url.pathname;
+  return site?.deployment.publish(site.code, url, proc.env) ?? url.pathname;
 }
 
 type Scope = Pick<NetworkScope, "app" | "url">;
@@ -103,14 +103,16 @@ export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer |
 }
 
 /**
- * The URL of a request, which may be relative. A bundler puts every worker's script directly into the folder assets, so "../config.json"
- * leads to the top of the site. A module URL is deeper, and is the base only for the files that are beside the script.
+ * The URL of a request, which may be relative. A bundler puts every worker's script directly into /assets/, so "../config.json" leads to
+ * the top of the site. A module URL is deeper. So a URL that a worker has made from its own is moved, unless it means a file of the project.
  * @throws a TypeError for an invalid URL.
  */
 export function urlOfRequest(scope: Scope, given: string): URL {
   const url = new URL(given, scope.url);
-  if (pathOfUrl(scope.url.pathname) === undefined || siteFileAt(scope, url) !== undefined) return url;
-  return new URL(given, new URL(`${sites.get(scope.app)?.code.packed.site?.base ?? "/"}assets/`, scope.url));
+  const isNearScript = [url, scope.url].every(({ pathname }) => pathname.startsWith(reservedPrefix));
+  if (!isNearScript || siteFileAt(scope, url) !== undefined || sites.get(scope.app)?.lines.has(url.pathname) === true) return url;
+  const name = relative(dirname(scope.url.pathname), url.pathname) + (url.pathname.endsWith("/") ? "/" : "");
+  return new URL(`/assets/${name}${url.search}${url.hash}`, url);
 }
 
 const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();

@@ -20,15 +20,12 @@ type Identity = Pick<WorkerOptions, "url" | "name" | "script">;
 function isSameWorker({ run }: PageLoad, first: Identity, second: Identity): boolean {
   if (first.name !== second.name || first.url.search !== second.url.search) return false;
   const isSameCode = first.script.hash === second.script.hash;
+  const isOneVersion = run.deployment.areOfOneVersion(first.url, first.script.site, second.script.site);
   // Two roles may have different scripts at one URL.
-  if (first.url.href === second.url.href)
-    return isSameCode || !run.deployment.areOfOneVersion(first.url, first.script.site, second.script.site);
+  if (first.url.href === second.url.href) return isSameCode || !isOneVersion;
   // Of two pages of one project, only one may need a bundler, and so have a module URL for the script.
-  return (
-    isSameCode &&
-    (pathOfUrl(first.url.pathname) === undefined) !== (pathOfUrl(second.url.pathname) === undefined) &&
-    first.script.site !== second.script.site
-  );
+  const hasOneModuleUrl = [first, second].filter(({ url }) => pathOfUrl(url.pathname) !== undefined).length === 1;
+  return isSameCode && isOneVersion && hasOneModuleUrl && first.script.site !== second.script.site;
 }
 
 /** The shared workers of one origin in one profile. */
