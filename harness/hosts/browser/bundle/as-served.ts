@@ -11,7 +11,7 @@
  */
 
 import { globSync } from "node:fs";
-import { basename, dirname, relative, resolve, sep } from "node:path";
+import { basename, dirname, resolve, sep } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import type { Metafile } from "esbuild";
 import { toSimulatedPath } from "../../nodejs/modules/bundle.ts";
@@ -22,6 +22,9 @@ import { viteConfigIn } from "./vite-config.ts";
 
 /** A URL as code or HTML writes it, and the real path of the file that it means. */
 export type Link = readonly [name: string, file: string];
+
+/** By a name, or by the beginning of names with a slash at its end: the path of a URL. Undefined for another origin. */
+export type ImportMap = ReadonlyMap<string, string | undefined>;
 
 export interface LinkedModule {
   readonly needsBundler: boolean;
@@ -42,12 +45,18 @@ function linksOfPattern(pattern: string, importer: string): Link[] {
   return names.sort().map((name) => [name, resolve(dirname(importer), name)]);
 }
 
+/** The longest key of an import map that applies to a name. */
+function keyOf(name: string, importMap: ImportMap): string | undefined {
+  const keys = [...importMap.keys()].filter((key) => key === name || (key.endsWith("/") && name.startsWith(key)));
+  return keys.sort().at(-1);
+}
+
 /** The modules of a bundle, by their real paths. `from`: esbuild's working folder. `namedBy`: the files whose URLs each module makes. */
 export function linkModules(
   { inputs }: Metafile,
   from: string,
   namedBy: ReadonlyMap<string, readonly Link[]>,
-  hasImportMap: boolean,
+  importMap: ImportMap = new Map(),
 ): Map<string, LinkedModule> {
   const modules = new Map<string, LinkedModule>();
   for (const [input, { imports }] of Object.entries(inputs)) {
@@ -57,9 +66,13 @@ export function linkModules(
     for (const { kind, path, original = path, external, with: attributes } of imports) {
       if (external === true) links.push(...(isUrl(path) ? linksOfPattern(path, file) : []));
       else if (ownModules.has(original)) continue;
-      else if (!isUrl(original) && hasImportMap) links.push([`./${relative(dirname(input), path)}`, resolve(from, path)]);
-      // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
-      else if (!isUrl(original)) needsBundler ||= kind === "import-statement";
+      else if (!isUrl(original)) {
+        const key = keyOf(original, importMap);
+        // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
+        if (key === undefined) needsBundler ||= kind === "import-statement";
+        else if (importMap.get(key) !== undefined)
+          links.push([importMap.get(key) + original.slice(key.length), resolve(from, path)]);
+      }
       // A browser can import JSON with an attribute.
       else if (kind !== "require-call" && attributes === undefined) {
         needsBundler ||= basename(unescapeUrl(original)) !== basename(path);
@@ -67,7 +80,7 @@ export function linkModules(
       }
     }
     // An import map may name another copy of a package than the installed one.
-    modules.set(file, { needsBundler: needsBundler && !(hasImportMap && isInPackage(file)), links });
+    modules.set(file, { needsBundler: needsBundler && !(importMap.size > 0 && isInPackage(file)), links });
   }
   return modules;
 }

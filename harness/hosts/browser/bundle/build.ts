@@ -29,6 +29,7 @@ import { liveGlobal, liveGlobalsOf } from "./live-globals.ts";
 import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfHtml, siteOfScript } from "./site.ts";
+import { variablesReadBy } from "./variables.ts";
 import { checkConstants } from "./vite-config.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile } from "./workers.ts";
 
@@ -95,7 +96,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const script = isAbsolute(entry) && existsSync(entry) ? realpathSync.native(entry) : entry;
   const options = { ...given, root, from, site: html === undefined ? siteOfScript(script, from, root) : siteOfHtml(html.file) };
   const named = new NamedScripts(html?.base ?? "/", [...options.site.served, options.site.top]);
-  const { program, hash, modules, namedFiles: _, ...rest } = await bundleOne(entry, options, named);
+  const { program, hash, modules, entry: file, nodeUse } = await bundleOne(entry, options, named);
   if (html !== undefined) await checkConstants(dirname(html.file), program.sources[program.entry]!.code);
   for (const script of html?.document.scripts ?? [])
     if ("text" in script) findNamedScripts(script.text, script.file, root, named);
@@ -107,7 +108,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const workers = await bundleWorkers(named, options.root, isChunk, async (file) => {
     const bundled = await bundleOne(file, ofWorker, named);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
-    return bundled;
+    return { ...bundled, variables: await variablesReadBy(bundled.code) };
   });
   const urls = html && urlsOfPage(html, named, allModules, root);
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
@@ -123,7 +124,12 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
           .update([hash, ...hashes].join())
           .digest("hex")
           .slice(0, 16);
-  return { name: `${name}.code.json`, text: JSON.stringify({ ...program, workers, site, document: html?.document }), ...rest };
+  return {
+    name: `${name}.code.json`,
+    text: JSON.stringify({ ...program, workers, site, document: html?.document }),
+    entry: file,
+    nodeUse,
+  };
 }
 
 /** `named` gets the scripts that its modules name. @throws BundleError */
@@ -155,7 +161,8 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
   return {
     program: packed,
     hash,
-    modules: linkModules(metafile, from, files.namedBy, options.html?.hasImportMap === true),
+    code: code!,
+    modules: linkModules(metafile, from, files.namedBy, options.html?.importMap),
     namedFiles: [...files.namedBy.values()].flat().map(([, one]) => one),
     entry: file,
     nodeUse: files.nodeUse,

@@ -9,11 +9,12 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import { type DefaultTreeAdapterTypes, parse } from "parse5";
+import { orElse } from "../../../text/or-else.ts";
 import { reportPaths } from "../../common/inputs.ts";
 import { decodeText } from "../../common/variables.ts";
 import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts";
 import { isScriptType } from "../dom/limits.ts";
-import type { Link } from "./as-served.ts";
+import type { ImportMap, Link } from "./as-served.ts";
 import { mapBeside } from "./built-maps.ts";
 import { siteOfHtml } from "./site.ts";
 
@@ -25,8 +26,7 @@ export interface HtmlPage {
   readonly modules: readonly string[];
   /** The modules of its script elements, each with the path of its URL. */
   readonly starts: readonly Link[];
-  /** With an import map, a browser can import packages by their names. */
-  readonly hasImportMap: boolean;
+  readonly importMap: ImportMap;
   /** The first module of the app, whose tsconfig.json counts. */
   readonly main: string | undefined;
   /** By the query: the code of each inline module, on the lines that it has in the file. */
@@ -45,6 +45,14 @@ function scriptsIn(node: DefaultTreeAdapterTypes.Node): Element[] {
   return "childNodes" in node ? node.childNodes.flatMap(scriptsIn) : [];
 }
 
+/** A browser ignores a map that is not valid. `url`: that of the page. */
+function readImportMap(text: string, url: string): ImportMap {
+  const entries = orElse(() => Object.entries(JSON.parse(text).imports), []);
+  const pathOf = (target: URL | null): string | undefined =>
+    target?.origin === new URL(url).origin ? target.pathname : undefined;
+  return new Map(entries.map(([name, target]) => [name, pathOf(URL.parse(String(target), url))]));
+}
+
 /** `files`: what the role lists, of which one is HTML. `url`: that of the page. @throws BundleError */
 export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
   const at = files.findIndex(isHtml);
@@ -58,14 +66,15 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     );
   const { origin, pathname: base } = new URL(".", url);
   const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
-  let hasImportMap = false;
+  const importMap = new Map<string, string | undefined>();
   for (const { attrs, childNodes, sourceCodeLocation } of scriptsIn(parse(html, { sourceCodeLocationInfo: true }))) {
     const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
-    hasImportMap ||= type === "importmap";
+    const content = (childNodes[0] as { value?: string } | undefined)?.value ?? "";
+    if (type === "importmap") for (const [name, target] of readImportMap(content, url)) importMap.getOrInsert(name, target);
     if (!isScriptType(type) || nomodule !== undefined) continue;
     const line = sourceCodeLocation!.startTag!.endLine;
     if (src === undefined) {
-      const text = "\n".repeat(line - 1) + ((childNodes[0] as { value?: string } | undefined)?.value ?? "");
+      const text = "\n".repeat(line - 1) + content;
       if (type !== "module") scripts.push({ text, file });
       else {
         starts.push([new URL(url).pathname, `${file}?script=${inline.size}`]);
@@ -82,12 +91,12 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     // The source of a Vite project leaves the base out.
     const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
     const inSite = siteOfHtml(file).served.flatMap((folder) => names.map((name) => join(folder, name)));
-    // A server may serve a folder above that of the page, even if the page's URL is at the top of the site.
-    const name = /^(?:\.\/)?\.\.\//.test(src) ? unescapeUrl(src.replace(/[?#].*/, "")) : relative(unescapeUrl(base), path);
-    const found = [...inSite, join(dirname(file), name)].find(isFile);
+    // A URL cannot lead above the top of the site, but a server may serve a folder above that of the page.
+    const above = /^(?:\.\/)?\.\.\//.test(src) ? [join(dirname(file), unescapeUrl(src.replace(/[?#].*/, "")))] : [];
+    const found = [...inSite, ...above].find(isFile);
     if (found === undefined && type === "module") {
       const advice =
-        'correct its path; if the app is built with a `base`, or the page is in a subfolder, end the role\'s `url` with that path, as in "https://app.test/base/"';
+        'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"; for a page in a subfolder of a build, build with `--base ./`';
       throw new BundleError(`${relative(process.cwd(), file)}:${line}: there is no file for the script "${src}"; ${advice}`);
     }
     // The app's server may generate a classic script.
@@ -105,7 +114,7 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     document: { html, scripts },
     modules: files.toSpliced(at, 1, ...modules),
     starts,
-    hasImportMap,
+    importMap,
     main,
     inline,
     base,

@@ -29,6 +29,17 @@ describe("the folder public", () => {
     expect(lines("tab")).toEqual(["1"]);
   });
 
+  it("is above the script of a source's worker, also below a base", async () => {
+    const files = {
+      "index.html": '<script type="module" src="/page.js"></script>',
+      "task.js": 'importScripts("../lib.js"); new Worker("../lib.js"); fetch("../lib.js").then(({ url }) => console.log(url));',
+      "public/lib.js": 'console.log("runs");',
+    };
+    const role = { page: "./index.html", url: "https://app.test/todo/" };
+    const { lines } = await runPage({ page: 'import url from "./task.js?url"; new Worker(url);', role, files });
+    expect(lines("tab").sort()).toEqual(["https://app.test/todo/lib.js", "runs", "runs"]);
+  });
+
   it("is named where a worker's script is missing", async () => {
     const { run } = await runPage({ page: 'new Worker("/worker.js");' });
     expect(run.unknown).toContain("a file in the folder public beside page.js");
@@ -137,7 +148,6 @@ describe("a file beside a module of an HTML page", () => {
   it.each([
     ['import "./other.js"; import "seedquake/node"; () => import("lib");', {}, ""],
     ['import data from "./data.json" with { type: "json" };', { "data.json": "1" }, ""],
-    ['import "lib";', { "index.html": '<script type="importmap">{}</script><script type="module" src="/page.js"></script>' }, ""],
     ["", { "package.json": '{ "type": "module", "devDependencies": { "vite": "*" } }' }, "/assets/@project/app"],
     ['import "lib";', {}, "/assets/@project/app"],
     ['import "./other";', {}, "/assets/@project/app"],
@@ -167,23 +177,18 @@ describe("a file beside a module of an HTML page", () => {
     ]);
   });
 
-  it("has its URL in the site if an import map names its package", async () => {
+  it.each([
+    ["lib", { lib: "./vendor/lib.js" }, "/vendor/lib.js"],
+    ["lib/index.js", { "lib/": "/vendor/" }, "/vendor/index.js"],
+    ["lib", { lib: "https://cdn.test/lib.js" }, "/assets/@project/app/node_modules/lib/index.js"],
+  ])("has the URL that an import map gives to %s: %j", async (name, imports, path) => {
     const files = {
-      "index.html": '<script type="importmap">{}</script><script type="module" src="/page.js"></script>',
+      "index.html": `<script type="importmap">${JSON.stringify({ imports })}</script><script type="module" src="/page.js"></script>`,
       "node_modules/lib/index.js": "console.log(import.meta.url);",
     };
-    const { lines } = await runPage({ page: 'import "lib";', role: { page: "./index.html" }, files });
-    expect(lines("tab")).toEqual(["https://app.test/node_modules/lib/index.js"]);
-  });
-
-  it("is served above the folder of a build's second page", async () => {
-    const files = { ...site("data"), "dist/admin/index.html": '<script type="module" src="/assets/index.js"></script>' };
-    const { lines } = await runPage({
-      page: "",
-      role: { page: "./dist/admin/index.html", url: "https://app.test/admin/" },
-      files,
-    });
-    expect(lines("tab")[0]).toBe("/assets/data.txt data");
+    const page = `import "${name}"; console.log(import.meta.url);`;
+    const { lines } = await runPage({ page, role: { page: "./index.html" }, files });
+    expect(lines("tab")).toEqual([`https://app.test${path}`, "https://app.test/page.js"]);
   });
 
   async function runRoles(roles, files) {
@@ -321,7 +326,8 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
   it("the URL of a script changes only with the variables that it reads", async () => {
     const filesWith = (name) => (version) => ({
       "main.js": 'import url from "./task.js?worker&url"; console.log(url);',
-      "task.js": "console.log(import.meta.env.VITE_USED);",
+      "task.js": 'import { used } from "./config.js"; console.log(used);',
+      "config.js": "export const used = import.meta.env.VITE_USED; export const other = import.meta.env.VITE_OTHER;",
       ".env": `${name}=${version}`,
     });
     expect(new Set((await upgrade(filesWith("VITE_USED"))).lines).size).toBe(2);

@@ -112,7 +112,10 @@ export function urlOfRequest(scope: Scope, given: string): URL {
   const isNearScript = [url, scope.url].every(({ pathname }) => pathname.startsWith(reservedPrefix));
   if (!isNearScript || siteFileAt(scope, url) !== undefined || sites.get(scope.app)?.lines.has(url.pathname) === true) return url;
   const name = relative(dirname(scope.url.pathname), url.pathname) + (url.pathname.endsWith("/") ? "/" : "");
-  return new URL(`/assets/${name}${url.search}${url.hash}`, url);
+  const below = (base: string): URL => new URL(`${base}assets/${name}${url.search}${url.hash}`, url);
+  // The folder of the page's URL may be the base of the app, or only a route of it.
+  const inBase = below(sites.get(scope.app)?.code.packed.site?.base ?? "/");
+  return siteFileAt(scope, inBase) === undefined ? below("/") : inBase;
 }
 
 const classicScripts = new WeakMap<Buffer, ClassicScript | undefined>();

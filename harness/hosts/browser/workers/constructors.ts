@@ -1,5 +1,6 @@
 /** What `new Worker` and `new SharedWorker` have in common. */
 
+import { urlOfRequest } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { WorkerOptions } from "./thread.ts";
 
@@ -11,7 +12,7 @@ export function readArguments(load: PageLoad, className: string, args: unknown[]
   const { name = "", type = "classic" } = (typeof options === "string" ? { name: options } : Object(options)) as WorkerOptions;
   if (type !== "classic" && type !== "module") throw new TypeError(`${prefix} '${String(type)}' is not a valid WorkerType.`);
   if (!URL.canParse(given, load.url.href)) throw new DOMException(`${prefix} '${given}' is not a valid URL.`, "SyntaxError");
-  const url = new URL(given, load.url);
+  const url = urlOfRequest(load, given);
   if (url.protocol.startsWith("http") && url.origin !== load.url.origin)
     throw new DOMException(
       `${prefix} Script at '${url.href}' cannot be accessed from origin '${load.url.origin}'.`,

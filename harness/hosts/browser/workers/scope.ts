@@ -4,6 +4,7 @@ import { defineHandlers } from "../../nodejs/events.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { PageTarget } from "../apis/events.ts";
 import { defineErrorHandler, openScope, protectGlobals } from "../global-scope.ts";
+import { urlOfRequest } from "../network/site-files.ts";
 import { handleErrors } from "../page-errors.ts";
 import type { WorkerLoad, WorkerScope } from "./load.ts";
 import { importScript } from "./scripts.ts";
@@ -42,7 +43,7 @@ export function openWorkerScope(load: WorkerLoad, node: Runtime, options: Worker
           "Failed to execute 'importScripts' on 'WorkerGlobalScope': Module scripts don't support importScripts().",
         );
       for (const given of urls) {
-        const url = new URL(String(given), load.url);
+        const url = urlOfRequest(load, String(given));
         if (options.isInstalled?.() === true && !options.script.imported.has(url.href))
           throw new DOMException(
             `Failed to execute 'importScripts' on 'WorkerGlobalScope': The script at '${url.href}' failed to load. A service worker cannot import a new script after it has been installed.`,
