@@ -103,7 +103,7 @@ function isViteProject(folder: string): boolean {
   return listsVite || viteConfigIn(folder) !== undefined;
 }
 
-/** The project's folder is that of the HTML file or, in a project with several pages, the one that has all files of the page. */
+/** The project's folder is that of the HTML file or, in a project with several pages, the one that has all of the page's own files. */
 function isInViteProject(html: string, files: Iterable<string>): boolean {
   let top = dirname(html);
   for (const file of files) while (!file.startsWith(top + sep) && top !== dirname(top)) top = dirname(top);
@@ -121,7 +121,14 @@ export function urlsOfPage(
   root: string,
 ): Record<string, string> | undefined {
   const ofPage = urlsAsServed(html.starts, modules);
-  if (ofPage === undefined || isInViteProject(html.file, ofPage.keys())) return undefined;
+  if (
+    ofPage === undefined ||
+    isInViteProject(
+      html.file,
+      ofPage.keys().filter((file) => !isInPackage(file)),
+    )
+  )
+    return undefined;
   // Any string may look like the site URL of a script, so such a script does not make the page a source.
   const inSite = [...scripts].filter(([pathname]) => pathOfUrl(pathname) === undefined).sort();
   const ofWorkers = inSite.flatMap((link) => [...(urlsAsServed([link], modules) ?? [])]);

@@ -4,12 +4,13 @@ const namesIn = (code: string): string[] => [...new Set(code.match(/\bVITE_\w+/g
 
 /**
  * `code`: the output of esbuild, which keeps an unused `const a = import.meta.env.VITE_A`, because reading a property may have an effect.
- * Vite drops that statement once it has a constant. So here each variable becomes a constant too, which is its own name.
+ * Vite drops that statement. So here each read becomes a call that has no effect, and whose value esbuild cannot know.
  */
 export async function variablesReadBy(code: string): Promise<string[]> {
-  const names = namesIn(code);
-  if (names.length === 0) return [];
+  if (namesIn(code).length === 0) return [];
   const { transform } = await import("esbuild");
-  const define = Object.fromEntries(names.map((name) => [`import.meta.env.${name}`, JSON.stringify(name)]));
-  return namesIn((await transform(code, { define, format: "esm", treeShaking: true, minifySyntax: true })).code);
+  const withCalls = code.replace(/\bimport\.meta\.env\.(VITE_\w+)/g, "(/* @__PURE__ */ $1())");
+  // The text is not valid if the script assigns to a variable.
+  const shaken = await transform(withCalls, { format: "esm", treeShaking: true, logLevel: "silent" }).catch(() => ({ code }));
+  return namesIn(shaken.code);
 }

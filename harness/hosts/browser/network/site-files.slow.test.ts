@@ -93,6 +93,14 @@ describe("files beside a module", () => {
     },
   );
 
+  it("include a worker's own script, which is TypeScript under a name with .js", async () => {
+    const files = {
+      "task.ts": 'console.log(self.name); if (self.name === "first") new Worker(location.href, { name: "second" });',
+    };
+    const { lines } = await runPage({ page: 'new Worker(new URL("./task.js", import.meta.url), { name: "first" });', files });
+    expect(lines("tab")).toEqual(["first", "second"]);
+  });
+
   it("cost the run its verdict if they are missing, with the line that names them", async () => {
     const page = '\nconst url = new URL("./gone.wasm", import.meta.url);\nawait WebAssembly.instantiateStreaming(fetch(url));';
     const { run } = await runPage({ page });
@@ -183,11 +191,12 @@ describe("a file beside a module of an HTML page", () => {
     ["lib", { lib: "https://cdn.test/lib.js" }, "/assets/@project/app/node_modules/lib/index.js"],
   ])("has the URL that an import map gives to %s: %j", async (name, imports, path) => {
     const files = {
-      "index.html": `<script type="importmap">${JSON.stringify({ imports })}</script><script type="module" src="/page.js"></script>`,
+      "dist/index.html": `<script type="importmap">${JSON.stringify({ imports })}</script><script type="module" src="/page.js"></script>`,
+      "dist/page.js": `import "${name}"; console.log(import.meta.url);`,
+      "vite.config.js": "export default {};",
       "node_modules/lib/index.js": "console.log(import.meta.url);",
     };
-    const page = `import "${name}"; console.log(import.meta.url);`;
-    const { lines } = await runPage({ page, role: { page: "./index.html" }, files });
+    const { lines } = await runPage({ page: "", role: { page: "./dist/index.html" }, files });
     expect(lines("tab")).toEqual([`https://app.test${path}`, "https://app.test/page.js"]);
   });
 

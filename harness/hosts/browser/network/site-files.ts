@@ -110,11 +110,13 @@ export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer |
 export function urlOfRequest(scope: Scope, given: string): URL {
   const url = new URL(given, scope.url);
   const isNearScript = [url, scope.url].every(({ pathname }) => pathname.startsWith(reservedPrefix));
-  if (!isNearScript || siteFileAt(scope, url) !== undefined || sites.get(scope.app)?.lines.has(url.pathname) === true) return url;
+  const site = sites.get(scope.app);
+  if (!isNearScript || site === undefined || site.lines.has(url.pathname)) return url;
+  if ((siteFileAt(scope, url) ?? site.deployment.find(site.code, url, siteScriptAt)) !== undefined) return url;
   const name = relative(dirname(scope.url.pathname), url.pathname) + (url.pathname.endsWith("/") ? "/" : "");
   const below = (base: string): URL => new URL(`${base}assets/${name}${url.search}${url.hash}`, url);
   // The folder of the page's URL may be the base of the app, or only a route of it.
-  const inBase = below(sites.get(scope.app)?.code.packed.site?.base ?? "/");
+  const inBase = below(site.code.packed.site?.base ?? "/");
   return siteFileAt(scope, inBase) === undefined ? below("/") : inBase;
 }
 

@@ -1,0 +1,15 @@
+import { expect, it } from "vitest";
+import { variablesReadBy } from "./variables.ts";
+
+it.each([
+  ['if (A === "true") postMessage(0);', ["VITE_A"]],
+  ["postMessage(!!A);", ["VITE_A"]],
+  ["postMessage(A || B);", ["VITE_A", "VITE_B"]],
+  ['var name = A + "_v1"; postMessage(name);', ["VITE_A"]],
+  ['var unused = A, flag = B === "true"; postMessage(flag);', ["VITE_B"]],
+  ['var unused = A === "true"; postMessage(0);', []],
+  ["var { VITE_C } = import.meta.env; postMessage(VITE_C);", ["VITE_C"]],
+  ['A ??= "default";', ["VITE_A"]],
+])("%s reads %j", async (code, names) => {
+  expect(await variablesReadBy(code.replace(/\b[AB]\b/g, "import.meta.env.VITE_$&"))).toEqual(names);
+});
