@@ -108,7 +108,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const workers = await bundleWorkers(named, options.root, isChunk, async (file) => {
     const bundled = await bundleOne(file, ofWorker, named);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
-    return { ...bundled, variables: await variablesReadBy(bundled.code) };
+    return { ...bundled, variables: await variablesReadBy(bundled.code, options.mode) };
   });
   const urls = html && urlsOfPage(html, named, allModules, root);
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
