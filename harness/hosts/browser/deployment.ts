@@ -6,8 +6,8 @@
  *
  * A bundler puts a hash of the contents into the name of a file beside a module. In an upgrade, a module URL gets such a hash too: data.txt
  * becomes data-1f0c3b7a.txt. That URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's
- * script covers its imports, the files that it names, and the variables of Vite that it reads. A module URL that the page composes itself
- * has no hash, and the page gets that file from its own version.
+ * script covers its imports, and the files that it names. A module URL that the page composes itself has no hash, and the page gets that
+ * file from its own version.
  *
  * A page that is served as it is (see bundle/as-served.ts) has only site URLs, which never get a hash.
  */
@@ -25,11 +25,13 @@ export interface Served<Found> {
 /** Looks for the path of a URL in one version. */
 type LookUp<Found> = (version: Code, pathname: string) => Found | undefined;
 
+type Variables = Readonly<Record<string, string | undefined>>;
+
 interface HashedFile {
   /** The path of its URL without the hash. */
   readonly plain: string;
-  /** The versions that have published it. */
-  readonly versions: Set<Code>;
+  /** The versions that have published it, each with its variables. */
+  readonly versions: Map<Code, Variables>;
 }
 
 interface Site {
@@ -59,15 +61,12 @@ function inLaggingRoles<Found>({ current, loaded }: Site, url: URL, lookUp: Look
   return firstIn(codesOf(true), url, lookUp) === undefined ? firstIn(codesOf(false), url, lookUp) : undefined;
 }
 
-type Variables = Readonly<Record<string, string | undefined>>;
-
 const hashes = new WeakMap<Buffer, string>();
 
 /** `pathname`: that of a module URL. Undefined if the version has no such file. */
-function hashOfFile(version: Code, pathname: string, env: Variables): string | undefined {
+function hashOfFile(version: Code, pathname: string): string | undefined {
   const worker = version.packed.workers?.[pathname];
-  if (worker !== undefined && "program" in worker)
-    return hash("sha256", JSON.stringify([worker.hash, worker.variables.map((name) => env[name])])).slice(0, 8);
+  if (worker !== undefined && "program" in worker) return worker.hash.slice(0, 8);
   const bytes = version.fileAt(pathOfUrl(pathname)!);
   return bytes && hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
 }
@@ -83,12 +82,23 @@ export class Deployment {
 
   /** The path of the URL that the code of `version` gets for a file that it names by a module URL. Any other URL keeps its path. */
   publish(version: Code, { origin, pathname }: URL, env: Variables): string {
-    const own = this.isUpgrade && pathOfUrl(pathname) !== undefined ? hashOfFile(version, pathname, env) : undefined;
+    const own = this.isUpgrade && pathOfUrl(pathname) !== undefined ? hashOfFile(version, pathname) : undefined;
     if (own === undefined) return pathname;
     const hashed = pathname.replace(/(?:\.[^./]*)?$/, `-${own}$&`);
-    const file = this.sites.get(origin)!.hashed.getOrInsertComputed(hashed, () => ({ plain: pathname, versions: new Set() }));
-    file.versions.add(version);
+    const file = this.sites.get(origin)!.hashed.getOrInsertComputed(hashed, () => ({ plain: pathname, versions: new Map() }));
+    file.versions.set(version, env);
     return hashed;
+  }
+
+  /** A variable that the worker's script at this URL mentions, and whose value differs between the versions that have published the URL. */
+  changedVariableAt(url: URL): string | undefined {
+    const file = this.sites.get(url.origin)?.hashed.get(url.pathname);
+    if (file === undefined) return undefined;
+    const [first, env] = file.versions.entries().next().value!;
+    const others = [...file.versions].filter(([code]) => !this.areOfOneVersion(url, first, code));
+    const worker = first.packed.workers?.[file.plain];
+    const names = worker !== undefined && "variables" in worker ? worker.variables : [];
+    return names.find((name) => others.some(([, other]) => other[name] !== env[name]));
   }
 
   /** Removes the hash that `publish` has put into a URL. Returns the URL itself if it has none. */
@@ -119,7 +129,7 @@ export class Deployment {
     const site = this.sites.get(url.origin);
     if (site === undefined) return firstIn([own], url, lookUp);
     const publishers = site.hashed.get(url.pathname)?.versions;
-    if (publishers !== undefined) return firstIn(publishers.has(own) ? [own] : publishers, this.withoutHash(url), lookUp);
+    if (publishers !== undefined) return firstIn(publishers.has(own) ? [own] : publishers.keys(), this.withoutHash(url), lookUp);
     const current = [...site.loaded[site.current].values()];
     const isOwnFirst = pathOfUrl(url.pathname) !== undefined || current.includes(own);
     return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own]), url, lookUp) ?? inLaggingRoles(site, url, lookUp);

@@ -29,7 +29,6 @@ import { liveGlobal, liveGlobalsOf } from "./live-globals.ts";
 import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfHtml, siteOfScript } from "./site.ts";
-import { variablesReadBy } from "./variables.ts";
 import { checkConstants } from "./vite-config.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile } from "./workers.ts";
 
@@ -108,7 +107,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const workers = await bundleWorkers(named, options.root, isChunk, async (file) => {
     const bundled = await bundleOne(file, ofWorker, named);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
-    return { ...bundled, variables: await variablesReadBy(bundled.code, options.mode) };
+    return bundled;
   });
   const urls = html && urlsOfPage(html, named, allModules, root);
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
@@ -161,7 +160,6 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
   return {
     program: packed,
     hash,
-    code: code!,
     modules: linkModules(metafile, from, files.namedBy, options.html?.importMap),
     namedFiles: [...files.namedBy.values()].flat().map(([, one]) => one),
     entry: file,

@@ -93,8 +93,6 @@ export interface WorkerBundle {
   readonly hash: string;
   /** The real paths of the files whose URLs it makes, such as a WebAssembly file or the script of another worker. */
   readonly namedFiles: readonly string[];
-  /** The names of the variables that a build would write into it. */
-  readonly variables: readonly string[];
 }
 
 /** A bundler writes the hashed names of the files that a script names into the script. So a change in any of them changes the script. */
@@ -102,7 +100,8 @@ function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): P
   const reached = new Set([file]);
   for (const one of reached) for (const next of bundles.get(one)?.namedFiles ?? []) reached.add(next);
   const hashes = [...reached].map((one) => bundles.get(one)?.hash ?? hash("sha256", readCode(one)));
-  const variables = [...reached].flatMap((one) => bundles.get(one)?.variables ?? []);
+  const programs = [...reached].flatMap((one) => bundles.get(one)?.program ?? []);
+  const variables = programs.flatMap(({ sources, entry }) => sources[entry]!.code.match(/\bVITE_\w+/g) ?? []);
   return {
     program: bundles.get(file)!.program,
     hash: hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16),

@@ -332,15 +332,19 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     expect(new Set((await upgrade(() => filesOf("same"))).lines).size).toBe(1);
   });
 
-  it("the URL of a script changes only with the variables that it reads", async () => {
-    const filesWith = (name) => (version) => ({
-      "main.js": 'import url from "./task.js?worker&url"; console.log(url);',
-      "task.js": 'import { used } from "./config.js"; console.log(used);',
-      "config.js": "export const used = import.meta.env.VITE_USED; export const other = import.meta.env.VITE_OTHER;",
+  it.each([
+    ["new SharedWorker(url);", "VITE_USED", "unknown"],
+    ["navigator.serviceWorker.register(url);", "VITE_USED", "unknown"],
+    ["new SharedWorker(url);", "VITE_OTHER", "valid"],
+    ["new Worker(url);", "VITE_USED", "valid"],
+  ])("a run with %s in which only %s changes is %s", async (start, name, verdict) => {
+    const { run } = await upgrade((version) => ({
+      "main.js": `import url from "./task.js?worker&url"; ${start}`,
+      "task.js": "console.log(import.meta.env.VITE_USED);",
       ".env": `${name}=${version}`,
-    });
-    expect(new Set((await upgrade(filesWith("VITE_USED"))).lines).size).toBe(2);
-    expect(new Set((await upgrade(filesWith("VITE_OTHER"))).lines).size).toBe(1);
+    }));
+    expect(run.verdict).toBe(verdict);
+    expect(run.unknown?.includes("task.js differ only in the value of VITE_USED") ?? false).toBe(verdict === "unknown");
   });
 
   it("a worker whose code has not changed gets the files of its page's version", async () => {

@@ -73,6 +73,22 @@ export function findScript(from: PageLoad, url: URL, own = from.site!): WorkerSc
   return { hash: packed.hash, site: served?.version ?? own, imported: new Set(), load: () => run };
 }
 
+/**
+ * For a shared worker or a service worker, whose URL decides whether two versions have one worker. A build writes variables into a script,
+ * but not those in code that it drops, and only the project's own bundler knows which code that is. So the run ends without a verdict.
+ */
+export function requireSameVariables(load: PageLoad, url: URL): void {
+  const { deployment } = load.run;
+  const name = deployment.changedVariableAt(url);
+  if (name === undefined) return;
+  const file = deployment.withoutHash(url).pathname.split("/").at(-1)!;
+  const advice = "build both versions, and name their output in `page`";
+  endRun(
+    load.app,
+    `the versions of the worker ${file} differ only in the value of ${name}, so a build may give them one URL or two; ${advice}`,
+  );
+}
+
 /** One argument of `importScripts`. A service worker is installed together with the scripts that it imports. */
 export function importScript(scope: WorkerScope, { site, imported }: WorkerScript, url: URL): void {
   imported.add(url.href);

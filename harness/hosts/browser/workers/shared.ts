@@ -6,7 +6,7 @@ import { openChannel, unpack } from "../apis/ports.ts";
 import { pathOfUrl } from "../bundle/urls.ts";
 import type { PageLoad } from "../page-load.ts";
 import { readArguments } from "./constructors.ts";
-import { findScript } from "./scripts.ts";
+import { findScript, requireSameVariables } from "./scripts.ts";
 import { type WorkerOptions, WorkerThread } from "./thread.ts";
 
 interface Running {
@@ -34,6 +34,7 @@ class SharedWorkers {
 
   /** Starts the worker if it does not run. Returns undefined if it runs as another type of script. */
   join(load: PageLoad, given: Pick<WorkerOptions, "url" | "name" | "type">): WorkerThread | undefined {
+    requireSameVariables(load, given.url);
     const script = findScript(load, given.url);
     let running = this.running.values().find(({ thread }) => isSameWorker(load, thread.options, { ...given, script }));
     if (running === undefined) {

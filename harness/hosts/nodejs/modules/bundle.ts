@@ -73,8 +73,7 @@ export interface PackedDocument {
 /** A bundle, a script that needs no bundler, or why the file cannot be bundled. `hash` differs for different code. */
 export type PackedWorker = {
   readonly hash: string;
-} & // `variables`: the names of those that a build would write into the script.
-(
+} & ( // `variables`: the names of those that the script mentions, and that a build may write into it.
   | { readonly program: PackedProgram; readonly variables: readonly string[] }
   | { readonly text: string; readonly file: string; readonly map?: string | undefined }
   | { readonly error: string }

@@ -12,7 +12,7 @@ import { siteScriptAt } from "../../network/site-files.ts";
 import type { PageLoad } from "../../page-load.ts";
 import type { Profile } from "../../profile.ts";
 import type { WorkerScope } from "../load.ts";
-import { findScript, type WorkerScript } from "../scripts.ts";
+import { findScript, requireSameVariables, type WorkerScript } from "../scripts.ts";
 import { type Observer, Registration, type Settle } from "./registration.ts";
 import type { ScriptChoice, ServiceVersion } from "./version.ts";
 
@@ -140,6 +140,7 @@ export class OriginWorkers {
     choice: ScriptChoice,
     settle: (registration: Registration, error?: string) => void,
   ): void {
+    requireSameVariables(from, choice.url);
     const script = this.served(choice.url) ?? findScript(from, choice.url);
     this.enqueue(scope, (finish) => {
       const registration = this.registrations.get(scope) ?? new Registration(this, scope);
