@@ -30,8 +30,8 @@ type Variables = Readonly<Record<string, string | undefined>>;
 interface HashedFile {
   /** The path of its URL without the hash. */
   readonly plain: string;
-  /** The versions that have published it, each with its variables. */
-  readonly versions: Map<Code, Variables>;
+  /** The versions that have published it. */
+  readonly versions: Set<Code>;
 }
 
 interface Site {
@@ -74,6 +74,9 @@ function hashOfFile(version: Code, pathname: string): string | undefined {
 export class Deployment {
   /** By origin. */
   private readonly sites = new Map<string, Site>();
+  /** By the name of a tab. */
+  private readonly firstVariables = new Map<string, Variables>();
+  private readonly changedVariables = new Set<string>();
   private readonly isUpgrade: boolean;
 
   constructor(isUpgrade: boolean) {
@@ -81,24 +84,33 @@ export class Deployment {
   }
 
   /** The path of the URL that the code of `version` gets for a file that it names by a module URL. Any other URL keeps its path. */
-  publish(version: Code, { origin, pathname }: URL, env: Variables): string {
+  publish(version: Code, { origin, pathname }: URL): string {
     const own = this.isUpgrade && pathOfUrl(pathname) !== undefined ? hashOfFile(version, pathname) : undefined;
     if (own === undefined) return pathname;
     const hashed = pathname.replace(/(?:\.[^./]*)?$/, `-${own}$&`);
-    const file = this.sites.get(origin)!.hashed.getOrInsertComputed(hashed, () => ({ plain: pathname, versions: new Map() }));
-    file.versions.set(version, env);
+    const file = this.sites.get(origin)!.hashed.getOrInsertComputed(hashed, () => ({ plain: pathname, versions: new Set() }));
+    file.versions.add(version);
     return hashed;
   }
 
-  /** A variable that the worker's script at this URL mentions, and whose value differs between the versions that have published the URL. */
+  /** A tab has begun to load with these variables. */
+  noteVariables(tab: string, env: Variables): void {
+    if (!this.isUpgrade) return;
+    const first = this.firstVariables.getOrInsertComputed(tab, () => ({ ...env }));
+    for (const name of Object.keys({ ...first, ...env })) if (first[name] !== env[name]) this.changedVariables.add(name);
+  }
+
+  /** If both versions have published this URL of a worker's script: a variable that the script mentions, and that the upgrade has changed. */
   changedVariableAt(url: URL): string | undefined {
     const file = this.sites.get(url.origin)?.hashed.get(url.pathname);
-    if (file === undefined) return undefined;
-    const [first, env] = file.versions.entries().next().value!;
-    const others = [...file.versions].filter(([code]) => !this.areOfOneVersion(url, first, code));
-    const worker = first.packed.workers?.[file.plain];
-    const names = worker !== undefined && "variables" in worker ? worker.variables : [];
-    return names.find((name) => others.some(([, other]) => other[name] !== env[name]));
+    const [first, ...others] = file?.versions ?? [];
+    if (others.every((other) => this.areOfOneVersion(url, first!, other))) return undefined;
+    const worker = first!.packed.workers?.[file!.plain];
+    const mentioned = worker !== undefined && "variables" in worker ? worker.variables : [];
+    // A name with an underscore at its end is the beginning of a computed name.
+    const isMentioned = (name: string): boolean =>
+      mentioned.some((one) => one === name || (one.endsWith("_") && name.startsWith(one)));
+    return this.changedVariables.values().find(isMentioned);
   }
 
   /** Removes the hash that `publish` has put into a URL. Returns the URL itself if it has none. */
@@ -129,7 +141,7 @@ export class Deployment {
     const site = this.sites.get(url.origin);
     if (site === undefined) return firstIn([own], url, lookUp);
     const publishers = site.hashed.get(url.pathname)?.versions;
-    if (publishers !== undefined) return firstIn(publishers.has(own) ? [own] : publishers.keys(), this.withoutHash(url), lookUp);
+    if (publishers !== undefined) return firstIn(publishers.has(own) ? [own] : publishers, this.withoutHash(url), lookUp);
     const current = [...site.loaded[site.current].values()];
     const isOwnFirst = pathOfUrl(url.pathname) !== undefined || current.includes(own);
     return firstIn(new Set([...(isOwnFirst ? [own] : []), ...current, own]), url, lookUp) ?? inLaggingRoles(site, url, lookUp);

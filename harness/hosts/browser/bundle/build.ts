@@ -106,6 +106,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const allModules = new Map(modules);
   const workers = await bundleWorkers(named, options.root, isChunk, async (file) => {
     const bundled = await bundleOne(file, ofWorker, named);
+    if (html !== undefined) await checkConstants(dirname(html.file), bundled.program.sources[bundled.program.entry]!.code);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
     return bundled;
   });

@@ -101,7 +101,7 @@ function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): P
   for (const one of reached) for (const next of bundles.get(one)?.namedFiles ?? []) reached.add(next);
   const hashes = [...reached].map((one) => bundles.get(one)?.hash ?? hash("sha256", readCode(one)));
   const programs = [...reached].flatMap((one) => bundles.get(one)?.program ?? []);
-  const variables = programs.flatMap(({ sources, entry }) => sources[entry]!.code.match(/\bVITE_\w+/g) ?? []);
+  const variables = programs.flatMap(({ sources, entry }) => sources[entry]!.code.match(/\bVITE_\w*/g) ?? []);
   return {
     program: bundles.get(file)!.program,
     hash: hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16),

@@ -336,15 +336,28 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     ["new SharedWorker(url);", "VITE_USED", "unknown"],
     ["navigator.serviceWorker.register(url);", "VITE_USED", "unknown"],
     ["new SharedWorker(url);", "VITE_OTHER", "valid"],
+    ["new SharedWorker(url);", "VITE_FLAG_A", "unknown"],
     ["new Worker(url);", "VITE_USED", "valid"],
   ])("a run with %s in which only %s changes is %s", async (start, name, verdict) => {
     const { run } = await upgrade((version) => ({
       "main.js": `import url from "./task.js?worker&url"; ${start}`,
-      "task.js": "console.log(import.meta.env.VITE_USED);",
+      "task.js": 'console.log(import.meta.env.VITE_USED, import.meta.env["VITE_FLAG_" + self.name]);',
       ".env": `${name}=${version}`,
     }));
     expect(run.verdict).toBe(verdict);
-    expect(run.unknown?.includes("task.js differ only in the value of VITE_USED") ?? false).toBe(verdict === "unknown");
+    expect(run.unknown?.includes(`task.js differ only in the value of ${name}`) ?? false).toBe(verdict === "unknown");
+  });
+
+  it("a variable that differs only between roles does not cost the run its verdict", async () => {
+    const roles = { tab: { page: entry, tabs: 2, env: { VITE_TAG: "a" } }, admin: { page: entry, env: { VITE_TAG: "b" } } };
+    const { run } = await upgrade(() => ({
+      "test.app.js": `import { defineApp } from "seedquake/app";
+        export default defineApp({ roles: ${JSON.stringify(roles)}, operate: () => 0 });`,
+      "main.js":
+        'import url from "./task.js?worker&url"; setTimeout(() => new SharedWorker(url), import.meta.env.VITE_TAG === "a" ? 500 : 0);',
+      "task.js": "console.log(import.meta.env.VITE_TAG);",
+    }));
+    expect(run.verdict).toBe("valid");
   });
 
   it("a worker whose code has not changed gets the files of its page's version", async () => {
@@ -396,6 +409,20 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     }));
     expect(lines).toEqual(["old", "new"]);
   });
+});
+
+it("a worker that needs a constant of Vite's configuration costs the run its verdict", async () => {
+  const files = {
+    "index.html": '<script type="module" src="/page.js"></script>',
+    "vite.config.js": "export default { define: { __RELEASE__: '1' } };",
+    "task.ts": "console.log(__RELEASE__);",
+  };
+  const { run } = await runPage({
+    page: 'import Task from "./task.ts?worker"; new Task();',
+    role: { page: "./index.html" },
+    files,
+  });
+  expect(run.unknown).toContain("defines __RELEASE__");
 });
 
 it.each(["./logo.svg", "./data.json", "./data.json?raw", "./old.cjs"])("two imports of %s give one module", async (name) => {

@@ -75,7 +75,7 @@ export function urlPathOfModule(proc: AppProcess, path: string): string {
 /** The path of the URL that the code of the process gets for a URL that it has made from one of its modules. */
 export function publishedPath(proc: AppProcess, url: URL): string {
   const site = sites.get(proc);
-  return site?.deployment.publish(site.code, url, proc.env) ?? url.pathname;
+  return site?.deployment.publish(site.code, url) ?? url.pathname;
 }
 
 type Scope = Pick<NetworkScope, "app" | "url">;
