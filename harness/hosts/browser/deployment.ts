@@ -13,6 +13,7 @@
  */
 
 import { hash } from "node:crypto";
+import { matchesGlob } from "node:path/posix";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
 import { pathOfUrl } from "./bundle/urls.ts";
@@ -76,7 +77,8 @@ export class Deployment {
   private readonly sites = new Map<string, Site>();
   /** By the name of a tab. */
   private readonly firstVariables = new Map<string, Variables>();
-  private readonly changedVariables = new Set<string>();
+  /** By the code that a tab has loaded: the names of the variables that differ from those of the tab's first load. */
+  private readonly changedVariables = new Map<Code, Set<string>>();
   private readonly isUpgrade: boolean;
 
   constructor(isUpgrade: boolean) {
@@ -93,11 +95,12 @@ export class Deployment {
     return hashed;
   }
 
-  /** A tab has begun to load with these variables. */
-  noteVariables(tab: string, env: Variables): void {
+  /** A tab has begun to load `code` with these variables. */
+  noteVariables(tab: string, code: Code, env: Variables): void {
     if (!this.isUpgrade) return;
     const first = this.firstVariables.getOrInsertComputed(tab, () => ({ ...env }));
-    for (const name of Object.keys({ ...first, ...env })) if (first[name] !== env[name]) this.changedVariables.add(name);
+    const changed = this.changedVariables.getOrInsertComputed(code, () => new Set());
+    for (const name of Object.keys({ ...first, ...env })) if (first[name] !== env[name]) changed.add(name);
   }
 
   /** If both versions have published this URL of a worker's script: a variable that the script mentions, and that the upgrade has changed. */
@@ -107,10 +110,8 @@ export class Deployment {
     if (others.every((other) => this.areOfOneVersion(url, first!, other))) return undefined;
     const worker = first!.packed.workers?.[file!.plain];
     const mentioned = worker !== undefined && "variables" in worker ? worker.variables : [];
-    // A name with an underscore at its end is the beginning of a computed name.
-    const isMentioned = (name: string): boolean =>
-      mentioned.some((one) => one === name || (one.endsWith("_") && name.startsWith(one)));
-    return this.changedVariables.values().find(isMentioned);
+    const changed = [...file!.versions].flatMap((code) => [...(this.changedVariables.get(code) ?? [])]);
+    return changed.find((name) => mentioned.some((pattern) => matchesGlob(name, pattern)));
   }
 
   /** Removes the hash that `publish` has put into a URL. Returns the URL itself if it has none. */

@@ -126,7 +126,7 @@ export class PageProcess extends NodeProcess {
     const { slot } = load;
     load.site = program.code();
     this.run.deployment.noteLoad(load.url, load.machine.ctx.role, version, load.site);
-    this.run.deployment.noteVariables(load.id, this.app.env);
+    this.run.deployment.noteVariables(load.id, load.site, this.app.env);
     serveFilesOf(this.app, load.site, this.run.deployment);
     slot.load = load;
     load.profile.isDown = false;

@@ -30,7 +30,7 @@ import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfHtml, siteOfScript } from "./site.ts";
 import { checkConstants } from "./vite-config.ts";
-import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile } from "./workers.ts";
+import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
   /** The global variables that each load has to itself. */
@@ -104,11 +104,13 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     html !== undefined && modules.has(file) && url !== urlOfFile(file, root);
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
   const allModules = new Map(modules);
-  const workers = await bundleWorkers(named, options.root, isChunk, async (file) => {
+  const bundleWorker = async (file: string): Promise<WorkerBundle> => {
     const bundled = await bundleOne(file, ofWorker, named);
-    if (html !== undefined) await checkConstants(dirname(html.file), bundled.program.sources[bundled.program.entry]!.code);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
     return bundled;
+  };
+  const workers = await bundleWorkers(named, options.root, isChunk, bundleWorker, async (code, file) => {
+    if (html !== undefined) await checkConstants(dirname(html.file), code, file);
   });
   const urls = html && urlsOfPage(html, named, allModules, root);
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);

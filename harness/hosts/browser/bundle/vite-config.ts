@@ -1,7 +1,7 @@
 /** The configuration of Vite is a program, which seedquake does not run. A page that needs its constants would throw a ReferenceError. */
 
 import { existsSync, readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { type AnyNode, parse } from "acorn";
 import { simple } from "acorn-walk";
 import escapeRegExp from "escape-string-regexp";
@@ -32,8 +32,11 @@ async function definedIn(file: string): Promise<string[]> {
 export const viteConfigIn = (folder: string): string | undefined =>
   ["ts", "js", "mts", "mjs"].map((ending) => join(folder, `vite.config.${ending}`)).find(existsSync);
 
-/** `folder`: that of the HTML file. `code`: the page's bundle. @throws BundleError if it uses a constant of `define` */
-export async function checkConstants(folder: string, code: string): Promise<void> {
+/**
+ * `folder`: that of the HTML file. `code`: the page's bundle, or the script of the worker in the file `worker`.
+ * @throws BundleError if the code uses a constant of `define`
+ */
+export async function checkConstants(folder: string, code: string, worker?: string): Promise<void> {
   const file = viteConfigIn(folder);
   if (file === undefined) return;
   reportPaths([file]);
@@ -41,10 +44,14 @@ export async function checkConstants(folder: string, code: string): Promise<void
   const isUsed = (name: string): boolean =>
     !name.includes(".env.") && new RegExp(`(?<![\\w$.])${escapeRegExp(name)}(?![\\w$])`).test(code);
   const isAssigned = (name: string): boolean => new RegExp(`\\.${escapeRegExp(name)} = `).test(code);
-  const name = (await definedIn(file)).find((one) => isUsed(one) && !isAssigned(one));
+  // No script can assign a constant for a worker, but a worker that tests for the constant runs without it.
+  const isTested = (name: string): boolean => worker !== undefined && code.includes(`typeof ${name}`);
+  const name = (await definedIn(file)).find((one) => isUsed(one) && !isAssigned(one) && !isTested(one));
   if (name === undefined) return;
-  const advice = `run \`vite build --sourcemap\` and name its output in \`page\`, or assign globalThis.${name} in a script that \`page\` lists first`;
+  const build = "run `vite build --sourcemap` and name its output in `page`";
+  const advice = worker === undefined ? `${build}, or assign globalThis.${name} in a script that \`page\` lists first` : build;
+  const user = worker === undefined ? "the page" : `the worker ${basename(worker)}`;
   throw new BundleError(
-    `${relative(process.cwd(), file)} defines ${name}, which the page uses, and seedquake does not run that file; ${advice}`,
+    `${relative(process.cwd(), file)} defines ${name}, which ${user} uses, and seedquake does not run that file; ${advice}`,
   );
 }

@@ -15,7 +15,7 @@ import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulat
 import { readCode } from "../../nodejs/modules/sources.ts";
 import type { Link } from "./as-served.ts";
 import { readClassicScript } from "./classic-script.ts";
-import { isScript, urlPathOf } from "./urls.ts";
+import { isScript, pathOfUrl, urlPathOf } from "./urls.ts";
 
 /** By the path of a URL: the file. */
 export class NamedScripts extends Map<string, string> {
@@ -95,13 +95,17 @@ export interface WorkerBundle {
   readonly namedFiles: readonly string[];
 }
 
+/** A name at the end of a string, or before an expression in a template, may be the beginning of a computed name. */
+const variablesIn = (code: string): string[] =>
+  [...code.matchAll(/\b(VITE_\w*)(["'`]|\$\{)?/g)].map(([, name, end]) => (end === undefined ? name! : `${name}*`));
+
 /** A bundler writes the hashed names of the files that a script names into the script. So a change in any of them changes the script. */
 function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): PackedWorker {
   const reached = new Set([file]);
   for (const one of reached) for (const next of bundles.get(one)?.namedFiles ?? []) reached.add(next);
   const hashes = [...reached].map((one) => bundles.get(one)?.hash ?? hash("sha256", readCode(one)));
   const programs = [...reached].flatMap((one) => bundles.get(one)?.program ?? []);
-  const variables = programs.flatMap(({ sources, entry }) => sources[entry]!.code.match(/\bVITE_\w*/g) ?? []);
+  const variables = programs.flatMap(({ sources, entry }) => variablesIn(sources[entry]!.code));
   return {
     program: bundles.get(file)!.program,
     hash: hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16),
@@ -109,32 +113,40 @@ function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): P
   };
 }
 
-/** `named`: by the page. `bundle` adds to it what the script names in turn. `isChunk`: whether it is only a part of the page. */
+function asFailedWorker(error: unknown): PackedWorker {
+  if (error instanceof BundleError) return { error: error.message, hash: "" };
+  throw error;
+}
+
+/**
+ * `named`: by the page. `bundle` adds to it what the script names in turn. `isChunk`: whether it is only a part of the page.
+ * `check` gets the code of each script that a build would bundle. It may throw a BundleError, as may `bundle`.
+ */
 export async function bundleWorkers(
   named: NamedScripts,
   root: string,
   isChunk: (url: string, file: string) => boolean,
   bundle: (file: string) => Promise<WorkerBundle>,
+  check: (code: string, file: string) => Promise<void>,
 ): Promise<Record<string, PackedWorker>> {
   const bundles = new Map<string, WorkerBundle>();
   /** Undefined for a bundle, which can be packed only when the scripts that it names are known. */
   const pack = async (url: string, file: string): Promise<PackedWorker | undefined> => {
     if (isOfUser(file)) reportPaths([file]);
     const script = readClassicScript(file, readFileSync(file), named.folders);
-    if (script === undefined || script.needsBundler)
-      try {
-        bundles.set(file, await bundle(file));
-        return undefined;
-      } catch (error) {
-        if (error instanceof BundleError) return { error: error.message, hash: "" };
-        throw error;
-      }
+    if (script === undefined || script.needsBundler) {
+      const bundled = await bundle(file);
+      await check(bundled.program.sources[bundled.program.entry]!.code, file);
+      bundles.set(file, bundled);
+      return undefined;
+    }
+    if (pathOfUrl(url) !== undefined) await check(script.plain.text, file);
     findNamedScripts(script.plain.text, file, root, named, url !== urlOfFile(file, root));
     return script.plain;
   };
   const packed = new Map<string, PackedWorker | undefined>();
   // The loop also sees what is added meanwhile.
-  for (const [url, file] of named) if (!isChunk(url, file)) packed.set(url, await pack(url, file));
+  for (const [url, file] of named) if (!isChunk(url, file)) packed.set(url, await pack(url, file).catch(asFailedWorker));
   return Object.fromEntries(
     [...packed.keys()].sort().map((url) => [url, packed.get(url) ?? packBundle(named.get(url)!, bundles)]),
   );

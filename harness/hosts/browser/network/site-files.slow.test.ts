@@ -341,7 +341,7 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
   ])("a run with %s in which only %s changes is %s", async (start, name, verdict) => {
     const { run } = await upgrade((version) => ({
       "main.js": `import url from "./task.js?worker&url"; ${start}`,
-      "task.js": 'console.log(import.meta.env.VITE_USED, import.meta.env["VITE_FLAG_" + self.name]);',
+      "task.js": 'console.log(import.meta.env.VITE_USED, import.meta.env["VITE_FLAG" + self.name], "set the VITE_ variables");',
       ".env": `${name}=${version}`,
     }));
     expect(run.verdict).toBe(verdict);
@@ -411,19 +411,22 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
   });
 });
 
-it("a worker that needs a constant of Vite's configuration costs the run its verdict", async () => {
-  const files = {
-    "index.html": '<script type="module" src="/page.js"></script>',
-    "vite.config.js": "export default { define: { __RELEASE__: '1' } };",
-    "task.ts": "console.log(__RELEASE__);",
-  };
-  const { run } = await runPage({
-    page: 'import Task from "./task.ts?worker"; new Task();',
-    role: { page: "./index.html" },
-    files,
-  });
-  expect(run.unknown).toContain("defines __RELEASE__");
-});
+it.each(["task.ts", "task.js"])(
+  "a run has no verdict if the worker %s needs a constant of Vite's configuration",
+  async (name) => {
+    const files = {
+      "index.html": '<script type="module" src="/page.js"></script>',
+      "vite.config.js": "export default { define: { __TESTED__: '1', __RELEASE__: '1' } };",
+      [name]: "console.log(typeof __TESTED__, __RELEASE__);",
+    };
+    const { run } = await runPage({
+      page: `import Task from "./${name}?worker"; new Task();`,
+      role: { page: "./index.html" },
+      files,
+    });
+    expect(run.unknown).toContain(`defines __RELEASE__, which the worker ${name} uses`);
+  },
+);
 
 it.each(["./logo.svg", "./data.json", "./data.json?raw", "./old.cjs"])("two imports of %s give one module", async (name) => {
   const page = `const [first, second] = [await import("${name}"), await import("${name}")];

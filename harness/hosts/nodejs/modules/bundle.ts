@@ -73,7 +73,7 @@ export interface PackedDocument {
 /** A bundle, a script that needs no bundler, or why the file cannot be bundled. `hash` differs for different code. */
 export type PackedWorker = {
   readonly hash: string;
-} & ( // `variables`: the names of those that the script mentions, and that a build may write into it.
+} & ( // `variables`: those that the script mentions, and that a build may write into it. A name may end with the wildcard *.
   | { readonly program: PackedProgram; readonly variables: readonly string[] }
   | { readonly text: string; readonly file: string; readonly map?: string | undefined }
   | { readonly error: string }
