@@ -29,6 +29,16 @@ async function definedIn(file: string): Promise<string[]> {
   return names.filter((name) => !provided.test(name));
 }
 
+/** The first of the names that `code` uses as a global variable. esbuild replaces only such uses, and not text or a local variable. */
+async function firstGlobalIn(code: string, names: readonly string[]): Promise<string | undefined> {
+  if (names.length === 0) return undefined;
+  const { transform } = await import("esbuild");
+  const markOf = (i: number): string => `seedquakeConstant${i}_`;
+  const define = Object.fromEntries(names.map((name, i) => [name, markOf(i)]));
+  const replaced = await transform(code, { define, logLevel: "silent" }).catch(() => undefined);
+  return names.find((_, i) => replaced?.code.includes(markOf(i)) ?? true);
+}
+
 export const viteConfigIn = (folder: string): string | undefined =>
   ["ts", "js", "mts", "mjs"].map((ending) => join(folder, `vite.config.${ending}`)).find(existsSync);
 
@@ -44,9 +54,8 @@ export async function checkConstants(folder: string, code: string, worker?: stri
   const isUsed = (name: string): boolean =>
     !name.includes(".env.") && new RegExp(`(?<![\\w$.])${escapeRegExp(name)}(?![\\w$])`).test(code);
   const isAssigned = (name: string): boolean => new RegExp(`\\.${escapeRegExp(name)} = `).test(code);
-  // No script can assign a constant for a worker, but a worker that tests for the constant runs without it.
-  const isTested = (name: string): boolean => worker !== undefined && code.includes(`typeof ${name}`);
-  const name = (await definedIn(file)).find((one) => isUsed(one) && !isAssigned(one) && !isTested(one));
+  const candidates = (await definedIn(file)).filter((one) => isUsed(one) && !isAssigned(one));
+  const name = await firstGlobalIn(code, candidates);
   if (name === undefined) return;
   const build = "run `vite build --sourcemap` and name its output in `page`";
   const advice = worker === undefined ? `${build}, or assign globalThis.${name} in a script that \`page\` lists first` : build;

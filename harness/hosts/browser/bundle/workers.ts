@@ -95,9 +95,13 @@ export interface WorkerBundle {
   readonly namedFiles: readonly string[];
 }
 
-/** A name at the end of a string, or before an expression in a template, may be the beginning of a computed name. */
-const variablesIn = (code: string): string[] =>
-  [...code.matchAll(/\b(VITE_\w*)(["'`]|\$\{)?/g)].map(([, name, end]) => (end === undefined ? name! : `${name}*`));
+/** A name may be the beginning of a computed one if it is a whole string, ends with an underscore, or goes on in a template. */
+function variablesIn(code: string): string[] {
+  return [...code.matchAll(/(["'`])?\b(VITE_\w*)(["'`]|\$\{)?/g)].map(([, before, name, after]) => {
+    const isPrefix = after === "${" || (before !== undefined && after === before) || /^VITE_.+_$/.test(name!);
+    return isPrefix ? `${name}*` : name!;
+  });
+}
 
 /** A bundler writes the hashed names of the files that a script names into the script. So a change in any of them changes the script. */
 function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): PackedWorker {

@@ -341,7 +341,8 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
   ])("a run with %s in which only %s changes is %s", async (start, name, verdict) => {
     const { run } = await upgrade((version) => ({
       "main.js": `import url from "./task.js?worker&url"; ${start}`,
-      "task.js": 'console.log(import.meta.env.VITE_USED, import.meta.env["VITE_FLAG" + self.name], "set the VITE_ variables");',
+      "task.js":
+        'console.log(import.meta.env.VITE_USED, import.meta.env["VITE_FLAG" + self.name], "set the VITE_ variables, such as VITE_O");',
       ".env": `${name}=${version}`,
     }));
     expect(run.verdict).toBe(verdict);
@@ -416,8 +417,8 @@ it.each(["task.ts", "task.js"])(
   async (name) => {
     const files = {
       "index.html": '<script type="module" src="/page.js"></script>',
-      "vite.config.js": "export default { define: { __TESTED__: '1', __RELEASE__: '1' } };",
-      [name]: "console.log(typeof __TESTED__, __RELEASE__);",
+      "vite.config.js": "export default { define: { TEXT: '1', LOCAL: '1', __RELEASE__: '1' } };",
+      [name]: '[0].map((LOCAL) => console.log("TEXT", LOCAL, typeof __RELEASE__));',
     };
     const { run } = await runPage({
       page: `import Task from "./${name}?worker"; new Task();`,
