@@ -51,9 +51,9 @@ export async function checkConstants(folder: string, code: string, worker?: stri
   if (file === undefined) return;
   reportPaths([file]);
   // The role's `env` can give the values of variables.
-  const isUsed = (name: string): boolean =>
-    !name.includes(".env.") && new RegExp(`(?<![\\w$.])${escapeRegExp(name)}(?![\\w$])`).test(code);
-  const isAssigned = (name: string): boolean => new RegExp(`\\.${escapeRegExp(name)} = `).test(code);
+  const isUsed = (name: string): boolean => !name.includes(".env.") && code.includes(name);
+  // An assignment that reads the constant itself does not provide it.
+  const isAssigned = (name: string): boolean => new RegExp(`\\.(${escapeRegExp(name)}) = (?!\\1\\b)`).test(code);
   const candidates = (await definedIn(file)).filter((one) => isUsed(one) && !isAssigned(one));
   const name = await firstGlobalIn(code, candidates);
   if (name === undefined) return;

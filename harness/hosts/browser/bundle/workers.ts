@@ -95,10 +95,10 @@ export interface WorkerBundle {
   readonly namedFiles: readonly string[];
 }
 
-/** A name may be the beginning of a computed one if it is a whole string, ends with an underscore, or goes on in a template. */
+/** A name may be the beginning of a computed one if it is a whole string, begins a regular expression, ends with an underscore, or goes on in a template. */
 function variablesIn(code: string): string[] {
-  return [...code.matchAll(/(["'`])?\b(VITE_\w*)(["'`]|\$\{)?/g)].map(([, before, name, after]) => {
-    const isPrefix = after === "${" || (before !== undefined && after === before) || /^VITE_.+_$/.test(name!);
+  return [...code.matchAll(/(["'`^])?\b(VITE_\w*)(["'`]|\$\{)?/g)].map(([, before, name, after]) => {
+    const isPrefix = before === "^" || after === "${" || (before !== undefined && after === before) || /^VITE_.+_$/.test(name!);
     return isPrefix ? `${name}*` : name!;
   });
 }

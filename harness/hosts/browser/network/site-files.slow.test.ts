@@ -337,12 +337,13 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     ["navigator.serviceWorker.register(url);", "VITE_USED", "unknown"],
     ["new SharedWorker(url);", "VITE_OTHER", "valid"],
     ["new SharedWorker(url);", "VITE_FLAG_A", "unknown"],
+    ["new SharedWorker(url);", "VITE_MIRROR1", "unknown"],
     ["new Worker(url);", "VITE_USED", "valid"],
   ])("a run with %s in which only %s changes is %s", async (start, name, verdict) => {
     const { run } = await upgrade((version) => ({
       "main.js": `import url from "./task.js?worker&url"; ${start}`,
       "task.js":
-        'console.log(import.meta.env.VITE_USED, import.meta.env["VITE_FLAG" + self.name], "set the VITE_ variables, such as VITE_O");',
+        'console.log(import.meta.env.VITE_USED, import.meta.env["VITE_FLAG" + self.name], /^VITE_MIRROR/, "set the VITE_ variables, such as VITE_O");',
       ".env": `${name}=${version}`,
     }));
     expect(run.verdict).toBe(verdict);
@@ -418,7 +419,7 @@ it.each(["task.ts", "task.js"])(
     const files = {
       "index.html": '<script type="module" src="/page.js"></script>',
       "vite.config.js": "export default { define: { TEXT: '1', LOCAL: '1', __RELEASE__: '1' } };",
-      [name]: '[0].map((LOCAL) => console.log("TEXT", LOCAL, typeof __RELEASE__));',
+      [name]: '[0].map((LOCAL) => console.log("TEXT", LOCAL, { ...__RELEASE__ }));',
     };
     const { run } = await runPage({
       page: `import Task from "./${name}?worker"; new Task();`,
@@ -428,6 +429,15 @@ it.each(["task.ts", "task.js"])(
     expect(run.unknown).toContain(`defines __RELEASE__, which the worker ${name} uses`);
   },
 );
+
+it("a page that only copies a constant of Vite's configuration to its window is refused", async () => {
+  const files = {
+    "index.html": '<script type="module" src="/page.js"></script>',
+    "vite.config.js": "export default { define: { __RELEASE__: '1' } };",
+  };
+  const run = runPage({ page: "window.__RELEASE__ = __RELEASE__;", role: { page: "./index.html" }, files });
+  await expect(run).rejects.toThrow("defines __RELEASE__, which the page uses");
+});
 
 it.each(["./logo.svg", "./data.json", "./data.json?raw", "./old.cjs"])("two imports of %s give one module", async (name) => {
   const page = `const [first, second] = [await import("${name}"), await import("${name}")];
