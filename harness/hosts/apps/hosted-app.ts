@@ -72,7 +72,7 @@ export interface HostedRole {
   /** Present if the program uses `seedquake/node`. */
   readonly nodeUse?: NodeUse;
   /** Set if the program is a page. `tabs`: how many nodes in a row form a profile. */
-  readonly page?: { readonly tabs: number; readonly url: string };
+  readonly page?: { readonly tabs: number; readonly url: string; readonly envPrefixes: readonly string[] };
   /** The program that prepares that disk. */
   readonly setup?: {
     readonly program: string;

@@ -89,12 +89,12 @@ export async function preparePage(
     throw error instanceof MissingEntry ? missing(names[0]!) : error;
   });
   const program = withOwnName(bundled, later);
-  const { nodeUse } = program;
+  const { nodeUse, envPrefixes } = program;
   const disk = packFiles([], root, []);
   const secretFiles = envFilesIn(rootOf(program.entry), mode).map((file) => relative(root, file).replaceAll("\\", "/"));
   const files = { program: program.name, entry: toSimulatedPath(program.entry, root), files: disk.name, secretFiles };
   return {
-    hosted: { name: role, nodes: profiles * tabs, ...files, ...(nodeUse && { nodeUse }), page: { tabs, url } },
+    hosted: { name: role, nodes: profiles * tabs, ...files, ...(nodeUse && { nodeUse }), page: { tabs, url, envPrefixes } },
     bundles: [program, disk],
   };
 }

@@ -13,7 +13,7 @@
  */
 
 import { hash } from "node:crypto";
-import { matchesGlob } from "node:path/posix";
+import { basename, matchesGlob } from "node:path/posix";
 import type { Version } from "../../sim/model/rollout.ts";
 import type { Code } from "../nodejs/modules/code.ts";
 import { pathOfUrl } from "./bundle/urls.ts";
@@ -67,7 +67,7 @@ const hashes = new WeakMap<Buffer, string>();
 /** `pathname`: that of a module URL. Undefined if the version has no such file. */
 function hashOfFile(version: Code, pathname: string): string | undefined {
   const worker = version.packed.workers?.[pathname];
-  if (worker !== undefined && "program" in worker) return worker.hash.slice(0, 8);
+  if (worker !== undefined && "program" in worker) return worker.urlHash.slice(0, 8);
   const bytes = version.fileAt(pathOfUrl(pathname)!);
   return bytes && hashes.getOrInsertComputed(bytes, () => hash("sha256", bytes).slice(0, 8));
 }
@@ -103,14 +103,21 @@ export class Deployment {
     for (const name of Object.keys({ ...first, ...env })) if (first[name] !== env[name]) changed.add(name);
   }
 
+  /** Whether a build would give two URLs one path. It puts all files with a hash into one folder, so only their names count. */
+  isOneFile(first: URL, second: URL): boolean {
+    const nameOf = (url: URL): string => (this.withoutHash(url) === url ? url.pathname : basename(url.pathname));
+    return nameOf(first) === nameOf(second);
+  }
+
   /** If both versions have published this URL of a worker's script: a variable that the script mentions, and that the upgrade has changed. */
   changedVariableAt(url: URL): string | undefined {
-    const file = this.sites.get(url.origin)?.hashed.get(url.pathname);
-    const [first, ...others] = file?.versions ?? [];
-    if (others.every((other) => this.areOfOneVersion(url, first!, other))) return undefined;
-    const worker = first!.packed.workers?.[file!.plain];
+    const published = [...(this.sites.get(url.origin)?.hashed ?? [])];
+    const files = published.flatMap(([pathname, file]) => (this.isOneFile(url, new URL(pathname, url)) ? file : []));
+    const versions = files.flatMap((file) => [...file.versions]);
+    if (versions.every((other) => this.areOfOneVersion(url, versions[0]!, other))) return undefined;
+    const worker = versions[0]!.packed.workers?.[files[0]!.plain];
     const mentioned = worker !== undefined && "variables" in worker ? worker.variables : [];
-    const changed = [...file!.versions].flatMap((code) => [...(this.changedVariables.get(code) ?? [])]);
+    const changed = versions.flatMap((code) => [...(this.changedVariables.get(code) ?? [])]);
     return changed.find((name) => mentioned.some((pattern) => matchesGlob(name, pattern)));
   }
 

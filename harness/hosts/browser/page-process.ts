@@ -125,6 +125,7 @@ export class PageProcess extends NodeProcess {
     const { load } = this;
     const { slot } = load;
     load.site = program.code();
+    this.requireVariables(load.site.packed.site?.variables ?? []);
     this.run.deployment.noteLoad(load.url, load.machine.ctx.role, version, load.site);
     this.run.deployment.noteVariables(load.id, load.site, this.app.env);
     serveFilesOf(this.app, load.site, this.run.deployment);
@@ -136,6 +137,13 @@ export class PageProcess extends NodeProcess {
     load.machine.ctx.noteLife(load.isHidden ? "hidden" : "shown");
     const run = (): unknown => this.runScript(window, version);
     return load.navigation === undefined ? run() : load.navigation.then(run);
+  }
+
+  private requireVariables(names: readonly string[]): void {
+    const missing = names.filter((name) => this.app.env[name] === undefined).join(", ");
+    if (missing === "") return;
+    const advice = "give each a value in the role's `env`, or run `vite build --sourcemap` and name its output in `page`";
+    endRun(this.app, `the page uses variables from Vite's configuration, which seedquake does not run: ${missing}; ${advice}`);
   }
 
   /** An error here is not the page's. As a crash, it would make the tab load again and again. */

@@ -14,7 +14,10 @@ import type { RoleHost } from "./role-host.ts";
 
 export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
   const image = app.emptyDisk;
-  const ofFiles = publicVariables(role.secretFiles.map((file) => readEnvFile(resolve(app.root, file))));
+  const ofFiles = publicVariables(
+    role.secretFiles.map((file) => readEnvFile(resolve(app.root, file))),
+    role.page!.envPrefixes,
+  );
   return {
     openBrowsers: (...args) => new BrowserRun(...args),
     releaseOn(ctx, fromScenario, version) {

@@ -7,7 +7,7 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, realpathSync, statSync } from "node:fs";
-import { dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { basename, isAbsolute, join, relative, resolve } from "node:path";
 import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
 import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "../../common/cache.ts";
 import {
@@ -29,7 +29,9 @@ import { liveGlobal, liveGlobalsOf } from "./live-globals.ts";
 import { type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfHtml, siteOfScript } from "./site.ts";
-import { checkConstants } from "./vite-config.ts";
+import { urlPathOf } from "./urls.ts";
+import { variablesIn } from "./variables.ts";
+import { checkConstants, defaultEnvPrefixes, variablesOfConfig, viteConfigOf } from "./vite-config.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
@@ -45,6 +47,8 @@ export interface ScriptBundle extends Bundle {
   readonly entry: string;
   /** Undefined if no module imports `seedquake/node`. */
   readonly nodeUse: NodeUse | undefined;
+  /** The beginnings of the names of those variables in env files that the page may see. */
+  readonly envPrefixes: readonly string[];
 }
 
 const [javaScript, typeScript] = [
@@ -95,8 +99,15 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const script = isAbsolute(entry) && existsSync(entry) ? realpathSync.native(entry) : entry;
   const options = { ...given, root, from, site: html === undefined ? siteOfScript(script, from, root) : siteOfHtml(html.file) };
   const named = new NamedScripts(html?.base ?? "/", [...options.site.served, options.site.top]);
-  const { program, hash, modules, entry: file, nodeUse } = await bundleOne(entry, options, named);
-  if (html !== undefined) await checkConstants(dirname(html.file), program.sources[program.entry]!.code);
+  const { program, code, hash, modules, entry: file, nodeUse } = await bundleOne(entry, options, named);
+  const config = html && (await viteConfigOf(html.file));
+  const [envPrefixes, variables] = [config?.envPrefixes ?? defaultEnvPrefixes, new Set<string>()];
+  const check = async (code: string, worker?: string): Promise<void> => {
+    if (config === undefined) return;
+    await checkConstants(config, code, worker);
+    for (const name of variablesOfConfig(config, code)) variables.add(name);
+  };
+  await check(code);
   for (const script of html?.document.scripts ?? [])
     if ("text" in script) findNamedScripts(script.text, script.file, root, named);
   // A build names its chunks in strings: the page to preload them, and a service worker to cache them.
@@ -107,18 +118,21 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const bundleWorker = async (file: string): Promise<WorkerBundle> => {
     const bundled = await bundleOne(file, ofWorker, named);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
-    return bundled;
+    return {
+      ...bundled,
+      codeHash: hashWithoutFolders(bundled.code, bundled.paths),
+      variables: variablesIn(bundled.code, envPrefixes),
+    };
   };
-  const workers = await bundleWorkers(named, options.root, isChunk, bundleWorker, async (code, file) => {
-    if (html !== undefined) await checkConstants(dirname(html.file), code, file);
-  });
-  const urls = html && urlsOfPage(html, named, allModules, root);
+  const workers = await bundleWorkers(named, options.root, isChunk, bundleWorker, check);
+  const urls = html === undefined || config !== undefined ? undefined : urlsOfPage(html, named, allModules, root);
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
   if (html !== undefined)
     hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
   if (urls !== undefined) hashes.push(JSON.stringify(urls));
+  if (config !== undefined) hashes.push(...envPrefixes, ...variables);
   const folders = options.site.served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
-  const site = { base: named.base, folders, urls };
+  const site = { base: named.base, folders, urls, variables: [...variables].sort() };
   const name =
     hashes.length === 0
       ? hash
@@ -131,6 +145,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     text: JSON.stringify({ ...program, workers, site, document: html?.document }),
     entry: file,
     nodeUse,
+    envPrefixes,
   };
 }
 
@@ -162,12 +177,21 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
   };
   return {
     program: packed,
+    code: script.code,
+    paths,
     hash,
     modules: linkModules(metafile, from, files.namedBy, options.html?.importMap),
     namedFiles: [...files.namedBy.values()].flat().map(([, one]) => one),
     entry: file,
     nodeUse: files.nodeUse,
   };
+}
+
+/** `paths`: see `toScript`. A bundle names its modules in comments, in strings and in URLs. */
+function hashWithoutFolders(code: string, paths: Readonly<Record<string, string>>): string {
+  const names = new Set(Object.entries(paths).flatMap(([name, path]) => [name, path, urlPathOf(path.replace(/\?.*/, ""))]));
+  const plain = code.replace(/(?<=^ *\/\/ ).+|(?<=")[^"\n]+(?=")/gm, (text) => (names.has(text) ? basename(text) : text));
+  return createHash("sha256").update(plain).digest("hex").slice(0, 16);
 }
 
 /** Parsing a bundle takes longer than building it. The cache has only the latest script for each `key`, because a script is large. */

@@ -114,21 +114,19 @@ export class ModuleFiles {
     return `export default function WorkerWrapper(options) { return ${create}; }`;
   }
 
-  /** For an inline module. */
+  /** Notes the files, scripts and facts that a module names. */
   private scan(text: string, file: string, suffix: string): void {
     this.namedBy.set(file + suffix, filesNamedIn(text, file));
     findNamedScripts(text, file, this.root, this.named);
-    for (const name of factNamesIn(text)) this.facts.add(name);
+    if (isOfUser(file)) for (const name of factNamesIn(text)) this.facts.add(name);
   }
 
   private readScript(file: string, suffix: string): string {
     const text = readWithStandIns(file);
-    findNamedScripts(text, file, this.root, this.named);
-    this.namedBy.set(file + suffix, filesNamedIn(text, file));
+    this.scan(text, file, suffix);
     this.usesNode ||= file === ownModules.get("seedquake/node");
     // The map of a package may name sources that are not installed, or that seem to be the user's.
     if (!isOfUser(file)) return text.replace(/(?<=^\/[/*][#@] )sourceMappingURL=/gm, "");
-    for (const name of factNamesIn(text)) this.facts.add(name);
     const isNative = this.resolver.manifestAbove(dirname(file))?.type === "module";
     return (
       withDecoratorMetadataCached(text, file, isNative, this.resolver.configOf(file)?.config.compilerOptions) ??

@@ -40,9 +40,23 @@ type Element = DefaultTreeAdapterTypes.Element;
 export const isHtml = (name: string): boolean => /\.html?$/i.test(name);
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 
-function scriptsIn(node: DefaultTreeAdapterTypes.Node): Element[] {
-  if (node.nodeName === "script") return [node as Element];
-  return "childNodes" in node ? node.childNodes.flatMap(scriptsIn) : [];
+function elementsIn(node: DefaultTreeAdapterTypes.Node, name: string): Element[] {
+  if (node.nodeName === name) return [node as Element];
+  return "childNodes" in node ? node.childNodes.flatMap((child) => elementsIn(child, name)) : [];
+}
+
+/** A simulated page resolves relative URLs against its own URL. @throws BundleError if a browser would resolve them in another folder */
+function checkBase(document: DefaultTreeAdapterTypes.Document, file: string, url: string): void {
+  for (const { attrs, sourceCodeLocation } of elementsIn(document, "base")) {
+    const href = attrs.find(({ name }) => name === "href")?.value;
+    if (href === undefined) continue;
+    const [folder, own] = [URL.parse(href, url)?.href ?? url, url].map((one) => URL.parse(".", one)?.href);
+    if (folder === undefined || folder === own) return;
+    const place = `${relative(process.cwd(), file)}:${sourceCodeLocation!.startLine}`;
+    throw new BundleError(
+      `${place}: expected a <base> element that leads to the folder of the role's \`url\`, ${own}, found one that leads to ${folder}; choose a \`url\` in the folder of the <base> element`,
+    );
+  }
 }
 
 /** A browser ignores a map that is not valid. `url`: that of the page. */
@@ -64,10 +78,12 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     throw new BundleError(
       `${relative(process.cwd(), file)}: expected HTML, found an empty file; restore it, or build the app again`,
     );
+  const document = parse(html, { sourceCodeLocationInfo: true });
+  checkBase(document, file, url);
   const { origin, pathname: base } = new URL(".", url);
   const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
   const importMap = new Map<string, string | undefined>();
-  for (const { attrs, childNodes, sourceCodeLocation } of scriptsIn(parse(html, { sourceCodeLocationInfo: true }))) {
+  for (const { attrs, childNodes, sourceCodeLocation } of elementsIn(document, "script")) {
     const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
     const content = (childNodes[0] as { value?: string } | undefined)?.value ?? "";
     if (type === "importmap") for (const [name, target] of readImportMap(content, url)) importMap.getOrInsert(name, target);

@@ -33,7 +33,7 @@ export function envFilesIn(folder: string, mode: Mode): string[] {
 }
 
 /** The variables of env files that a page may see, with `$NAME`, `${NAME}` and `${NAME:-default}` expanded. */
-export function publicVariables(files: readonly Variables[]): Record<string, string> {
+export function publicVariables(files: readonly Variables[], prefixes: readonly string[]): Record<string, string> {
   const all: Variables = Object.assign({}, ...files);
   const expand = (name: string, outer: readonly string[]): string =>
     (outer.includes(name) ? "" : (all[name] ?? "")).replace(
@@ -43,5 +43,6 @@ export function publicVariables(files: readonly Variables[]): Record<string, str
         return other === undefined ? "$" : expand(other, [...outer, name]) || fallback;
       },
     );
-  return Object.fromEntries(Object.keys(all).flatMap((name) => (name.startsWith("VITE_") ? [[name, expand(name, [])]] : [])));
+  const names = Object.keys(all).filter((name) => prefixes.some((prefix) => name.startsWith(prefix)));
+  return Object.fromEntries(names.map((name) => [name, expand(name, [])]));
 }

@@ -89,31 +89,30 @@ export function findNamedScripts(text: string, file: string, root: string, found
 
 export interface WorkerBundle {
   readonly program: PackedProgram;
-  /** Of its code. */
+  /** Of its code, and of the places that the code has in its files. */
   readonly hash: string;
+  /** Of its code alone. Like a build, it does not change with a comment, or with the folder of a file. */
+  readonly codeHash: string;
+  /** See `variablesIn`. */
+  readonly variables: readonly string[];
   /** The real paths of the files whose URLs it makes, such as a WebAssembly file or the script of another worker. */
   readonly namedFiles: readonly string[];
-}
-
-/** A name may be the beginning of a computed one if it is a whole string, begins a regular expression, ends with an underscore, or goes on in a template. */
-function variablesIn(code: string): string[] {
-  return [...code.matchAll(/(["'`^])?\b(VITE_\w*)(["'`]|\$\{)?/g)].map(([, before, name, after]) => {
-    const isPrefix = before === "^" || after === "${" || (before !== undefined && after === before) || /^VITE_.+_$/.test(name!);
-    return isPrefix ? `${name}*` : name!;
-  });
 }
 
 /** A bundler writes the hashed names of the files that a script names into the script. So a change in any of them changes the script. */
 function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): PackedWorker {
   const reached = new Set([file]);
   for (const one of reached) for (const next of bundles.get(one)?.namedFiles ?? []) reached.add(next);
-  const hashes = [...reached].map((one) => bundles.get(one)?.hash ?? hash("sha256", readCode(one)));
-  const programs = [...reached].flatMap((one) => bundles.get(one)?.program ?? []);
-  const variables = programs.flatMap(({ sources, entry }) => variablesIn(sources[entry]!.code));
+  const hashOf = (key: "hash" | "codeHash"): string => {
+    const hashes = [...reached].map((one) => bundles.get(one)?.[key] ?? hash("sha256", readCode(one)));
+    return hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16);
+  };
+  const variables = new Set([...reached].flatMap((one) => bundles.get(one)?.variables ?? []));
   return {
     program: bundles.get(file)!.program,
-    hash: hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16),
-    variables: [...new Set(variables)].sort(),
+    hash: hashOf("hash"),
+    urlHash: hashOf("codeHash"),
+    variables: [...variables].sort(),
   };
 }
 

@@ -162,6 +162,11 @@ it.each<[string, PageRun, string]>([
   ],
   ["a list without HTML", { page: "", role: { page: ["./page.js", "./page.js"] } }, "exactly one HTML file"],
   ["an empty file", withHtml("", "", { files: { "index.html": "" } }), "index.html: expected HTML, found an empty file"],
+  [
+    "a base that the role's URL does not have",
+    withHtml("", '<base target="_top"><base href="/todo/">'),
+    "index.html:2: expected a <base> element that leads to the folder of the role's `url`, https://app.test/, found one that leads to https://app.test/todo/",
+  ],
   ["a missing build", { page: "", role: { page: "./dist/index.html" } }, "build the app first"],
   ["a component of Vue", withHtml('import "./App.vue";', "", { files: { "App.vue": "" } }), "vite build --sourcemap"],
   [
@@ -173,6 +178,10 @@ it.each<[string, PageRun, string]>([
   ],
 ])("explains %s", async (_, options, message) => {
   await expect(runPage(options)).rejects.toThrow(message);
+});
+
+it("accepts a base that leads to the folder of the role's URL", async () => {
+  expect((await runPage(withHtml("", '<base href="/"><base href="/ignored/">'))).run.verdict).toBe("valid");
 });
 
 it("marks the result of an import() as a module, which Vue tests for", async () => {

@@ -23,6 +23,7 @@ function isSameWorker({ run }: PageLoad, first: Identity, second: Identity): boo
   const isOneVersion = run.deployment.areOfOneVersion(first.url, first.script.site, second.script.site);
   // Two roles may have different scripts at one URL.
   if (first.url.href === second.url.href) return isSameCode || !isOneVersion;
+  if (!isOneVersion && pathOfUrl(first.url.pathname) !== undefined) return run.deployment.isOneFile(first.url, second.url);
   // Of two pages of one project, only one may need a bundler, and so have a module URL for the script.
   const hasOneModuleUrl = [first, second].filter(({ url }) => pathOfUrl(url.pathname) !== undefined).length === 1;
   return isSameCode && isOneVersion && hasOneModuleUrl && first.script.site !== second.script.site;

@@ -59,6 +59,8 @@ export interface PackedSite {
   readonly folders: readonly string[];
   /** Set for a page that needs no bundler. By the path of each module, and of each file that a module names: the path of its URL. */
   readonly urls?: Readonly<Record<string, string>> | undefined;
+  /** The variables that the page or its workers need, and whose values only the configuration of Vite knows. */
+  readonly variables: readonly string[];
 }
 
 export interface PackedDocument {
@@ -71,10 +73,14 @@ export interface PackedDocument {
 }
 
 /** A bundle, a script that needs no bundler, or why the file cannot be bundled. `hash` differs for different code. */
-export type PackedWorker = {
-  readonly hash: string;
-} & ( // `variables`: those that the script mentions, and that a build may write into it. A name may end with the wildcard *.
-  | { readonly program: PackedProgram; readonly variables: readonly string[] }
+export type PackedWorker = { readonly hash: string } & (
+  | {
+      readonly program: PackedProgram;
+      /** It changes when a build would give the script another URL. */
+      readonly urlHash: string;
+      /** Those that the script mentions, and that a build may write into it. A name may end with the wildcard *. */
+      readonly variables: readonly string[];
+    }
   | { readonly text: string; readonly file: string; readonly map?: string | undefined }
   | { readonly error: string }
 );

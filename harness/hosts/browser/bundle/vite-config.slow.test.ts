@@ -1,0 +1,90 @@
+import { expect, it } from "vitest";
+import { runPage } from "../testing/pages.ts";
+
+it.each(["task.ts", "task.js"])(
+  "a run has no verdict if the worker %s needs a constant of Vite's configuration",
+  async (name) => {
+    const files = {
+      "index.html": '<script type="module" src="/page.js"></script>',
+      "vite.config.js": "export default { define: { TEXT: '1', LOCAL: '1', __RELEASE__: '1' } };",
+      [name]: '[0].map((LOCAL) => console.log("TEXT", LOCAL, { ...__RELEASE__ }));',
+    };
+    const { run } = await runPage({
+      page: `import Task from "./${name}?worker"; new Task();`,
+      role: { page: "./index.html" },
+      files,
+    });
+    expect(run.unknown).toContain(`defines __RELEASE__, which the worker ${name} uses`);
+  },
+);
+
+it("a page that only copies a constant of Vite's configuration to its window is refused", async () => {
+  const files = {
+    "index.html": '<script type="module" src="/page.js"></script>',
+    "vite.config.js": "export default { define: { __RELEASE__: '1' } };",
+  };
+  const run = runPage({ page: "window.__RELEASE__ = __RELEASE__;", role: { page: "./index.html" }, files });
+  await expect(run).rejects.toThrow("defines __RELEASE__, which the page uses");
+});
+
+const html = '<script type="module" src="./main.js"></script>';
+
+/** Runs index.html, whose script prints an expression. */
+function print(expression, config, { files = {}, env = {} } = {}) {
+  const project = {
+    "index.html": html,
+    "main.js": `console.log(${expression});`,
+    "vite.config.js": `export default ${config};`,
+    ".env": "VITE_A=a\nAPP_B=b\nOTHER=c",
+  };
+  return runPage({ page: "", role: { page: "./index.html", env }, files: { ...project, ...files } });
+}
+
+it.each([
+  ["{}", "a,,"],
+  ['{ envPrefix: "APP_" }', ",b,"],
+  ['{ envPrefix: ["VITE_", "APP_"] }', "a,b,"],
+])("a page of the configuration %s sees the variables %s", async (config, expected) => {
+  const { lines } = await print('["VITE_A", "APP_B", "OTHER"].map((name) => import.meta.env[name]).join()', config);
+  expect(lines("tab")).toEqual([expected]);
+});
+
+it("a computed prefix is refused only if the page reads variables", async () => {
+  const config = '{ envPrefix: ["VITE_", prefix] }';
+  await expect(print("import.meta.env.APP_B", config)).rejects.toThrow("vite.config.js computes the `envPrefix`");
+  expect((await print("1", config)).run.verdict).toBe("valid");
+});
+
+it.each([
+  ['{ define: { "import.meta.env.RELEASE": "1", "import.meta.env.UNUSED": "1" } }', "import.meta.env.RELEASE", "RELEASE"],
+  ['{ define: { "process.env.RELEASE": "1" } }', "process.env.RELEASE", "RELEASE"],
+  ['{ envDir: "../settings" }', "import.meta.env.MODE && import.meta.env.VITE_API", "VITE_API"],
+])("with the configuration %s, the role must give a value to %s", async (config, expression, name) => {
+  const { run } = await print(expression, config);
+  expect(run.unknown).toContain(`which seedquake does not run: ${name}; give each a value in the role's \`env\``);
+  const given = await print(expression, config, { env: { [name]: "given" } });
+  expect([given.run.verdict, ...given.lines("tab")]).toEqual(["valid", "given"]);
+});
+
+it("the variables of a worker count too", async () => {
+  const files = { "task.js": "console.log(import.meta.env.RELEASE);" };
+  const start = 'new Worker(new URL("./task.js", import.meta.url), { type: "module" })';
+  const { run } = await print(start, '{ define: { "import.meta.env.RELEASE": "1" } }', { files });
+  expect(run.unknown).toContain("does not run: RELEASE;");
+});
+
+it.each([
+  ['{ root: "admin" }', "/assets/@project/app/admin"],
+  ['{ root: resolve(import.meta.dirname, "admin") }', "/assets/@project/app/admin"],
+  ['{ build: { rollupOptions: { input: ["index.html", "admin/index.html"] } } }', "/assets/@project/app/admin"],
+  ['{ build: { rollupOptions: { input: resolve(__dirname, "admin", "index.html") } } }', "/assets/@project/app/admin"],
+  ['{ build: { outDir: "admin", rollupOptions: { input: "index.html" } } }', ""],
+])("a page in a subfolder is a source only if the configuration builds it: %s", async (config, folder) => {
+  const files = {
+    "admin/index.html": html,
+    "admin/main.js": "console.log(import.meta.url);",
+    "vite.config.js": `export default ${config};`,
+  };
+  const { lines } = await runPage({ page: "", role: { page: "./admin/index.html" }, files });
+  expect(lines("tab")).toEqual([`https://app.test${folder}/main.js`]);
+});
