@@ -60,7 +60,7 @@ async function simulate(file: string) {
   return inMacrotask(() => runTraced(prepared, 1, { sites: false }));
 }
 
-describe("the final requests", { tags: "gate" }, () => {
+describe("the final requests", () => {
   it.each([
     ["hang", 'api2 did not respond to "read" for 2'],
     ["refuse", "the last error was: not the leader"],

@@ -151,7 +151,7 @@ describe("edits", () => {
   });
 });
 
-describe("one-at-a-time", { tags: "gate" }, () => {
+describe("one-at-a-time", () => {
   const leading = (options: string): string => `import { runNode } from "seedquake/node";
     let isLeader = false;
     navigator.locks.request("leader", ${options}, (lock) => (isLeader = lock !== null) && new Promise(() => {}));

@@ -1,5 +1,4 @@
 /** The logic of `.ci/run` and `.ci/cases`, in a repository whose npm, node and vitest only log their arguments. */
-// @module-tag gate
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -71,7 +71,7 @@ describe("the files of 0.9.0 for the same Node.js server:", () => {
     ));
 });
 
-describe.each(["0.10.0", "0.11.0", "0.12.0"])("the files of %s for the same Node.js server:", { tags: "gate" }, (version) => {
+describe.each(["0.10.0", "0.11.0", "0.12.0"])("the files of %s for the same Node.js server:", (version) => {
   it("the counterexample still shows its bug", () =>
     expectCommand(`replay counterexamples-${version}/node.errors.yaml --futures 1`, 1, "liveness is violated"));
 

@@ -1,5 +1,4 @@
 /** A baseline of races with causes, as 0.5.0 wrote it. */
-// @module-tag gate
 
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -70,7 +70,7 @@ function runWith(environment: object, keys: object = {}, options = "--shrink non
 
 const login = { post: "/login", json: { user: "anna", password: "Zq7mKx2Lw9" } };
 
-it("passes a service that is late, echoes its query and shows each value twice", { tags: "gate" }, async () => {
+it("passes a service that is late, echoes its query and shows each value twice", async () => {
   const { status, said } = await runWith({ MODE: "login" }, { login, limits: { "lost-writes": 0, "repeated-writes": 0 } });
   expect(status, said).toBe(0);
   expect(said).toMatch(/web: is killed and restarts .* 0 of [1-9]\d* +1/);

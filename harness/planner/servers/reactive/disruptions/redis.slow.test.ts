@@ -83,7 +83,7 @@ describe("a primary that stays down", () => {
 it.each([
   ["everysec", 1, /lost-writes was \d+ in the row "server loses power"/],
   ["always", 0, /loses power [\d.]+ s 0 of/],
-])("the power cut shows what `appendfsync %s` loses", { tags: "gate" }, async (policy, exitStatus, text) => {
+])("the power cut shows what `appendfsync %s` loses", async (policy, exitStatus, text) => {
   const system = compose({ db: redis(`--appendonly yes --appendfsync ${policy}`) });
   const keys = { connect: "redis://db?wait=off", supports: ["persistence"], limits: { "lost-writes": 0 } };
   const { status, said } = await run({ ...system, ...keys }, "--runs 1");

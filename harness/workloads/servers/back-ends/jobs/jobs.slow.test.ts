@@ -113,9 +113,7 @@ async function run(...lines: readonly string[]): Promise<{ status: number | null
   return { status, text: `${out} ${err}`.replace(/\s+/g, " ") };
 }
 
-it("finds a step without a key after ten minutes, tells the story of that order alone, and replays it", {
-  tags: "gate",
-}, async () => {
+it("finds a step without a key after ten minutes, tells the story of that order alone, and replays it", async () => {
   const { status, text } = await run(effects, tolerated, "runs: 6", "env: { NO_KEY: shipments }");
   const [story, order, seed] = /order (\d+) was shipped twice.*?\(seed (\d+).* ms done-once is violated/.exec(text)!;
   expect([status, new Set(story.match(/\b100\d\b(?!\.\d)/g))]).toEqual([1, new Set([order])]);
