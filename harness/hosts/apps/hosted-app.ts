@@ -3,6 +3,7 @@
 import type { PlatformSettings, WrittenConnect } from "../../scenario/servers/platform.ts";
 import type { EffectRoutes } from "../../sim/servers/stubs.ts";
 import type { OrderlyRestart } from "../../worlds/servers/world.ts";
+import type { EnvRules } from "../browser/bundle/project.ts";
 import type { PlainTarget } from "../clients/attach.ts";
 import type { HostName } from "../common/hosts.ts";
 import type { ListedImage } from "../images/archive.ts";
@@ -72,7 +73,7 @@ export interface HostedRole {
   /** Present if the program uses `seedquake/node`. */
   readonly nodeUse?: NodeUse;
   /** Set if the program is a page. `tabs`: how many nodes in a row form a profile. */
-  readonly page?: { readonly tabs: number; readonly url: string; readonly envPrefixes: readonly string[] };
+  readonly page?: { readonly tabs: number; readonly url: string; readonly env: EnvRules };
   /** The program that prepares that disk. */
   readonly setup?: {
     readonly program: string;

@@ -82,6 +82,7 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
     const filesOf = (folder, comment, version = "same") => ({
       "main.js": `import Task from "./${folder}/task.js?sharedworker"; new Task().port.onmessage = ({ data }) => console.log(data);`,
       [`${folder}/task.js`]: `${comment}import url from "./data.txt?url"; import version from "./version.cjs"; let count = 0;
+        self.options = {\n${comment} size: 1 };
         onconnect = ({ source }) => source.postMessage(version + ++count, void [url, import.meta.url].join());`,
       [`${folder}/version.cjs`]: `module.exports = "/api/${version}/";`,
       [`${folder}/data.txt`]: "data",

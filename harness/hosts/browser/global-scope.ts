@@ -168,7 +168,7 @@ export function openScope<T extends PageTarget>(load: PageLoad, node: Runtime, t
   Object.assign(target, ...globals);
   delayBlobReads(load);
   allowBlobUrls(load.app, load.url.origin);
-  setRedirectBase(load.app, load.url);
+  setRedirectBase(load.app, load.baseUrl);
   node.proc.showsWarningsOfNode = false;
   const scriptHost: ScriptHost = {
     proc: node.proc,

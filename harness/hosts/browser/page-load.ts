@@ -41,6 +41,8 @@ export class PageLoad implements Neighbour {
   readonly profile: Profile;
   readonly slot: TabSlot;
   readonly url: URL;
+  /** What relative URLs are resolved against. Without a <base> element it is `url` itself, which follows the route. */
+  baseUrl: URL;
   /** Undefined for a page. */
   readonly worker: WorkerIdentity | undefined;
   /** What the page has been told so far. */
@@ -79,6 +81,7 @@ export class PageLoad implements Neighbour {
     this.machine = machine;
     this.app = app;
     this.url = url;
+    this.baseUrl = url;
     ({ profile: this.profile, slot: this.slot } = run.placeOf(machine.id));
     this.isHidden = this.isToBeHidden;
     this.isOnline = this.slot.offlineBy.size === 0;

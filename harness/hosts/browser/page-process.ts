@@ -26,6 +26,8 @@ export interface PageOptions extends NodeMachineOptions {
   readonly program: BundledProgram;
   /** The page's address, which decides its origin. */
   readonly url: string;
+  /** Those without which the run has no verdict. */
+  readonly neededVariables: readonly string[];
   readonly version: Version;
 }
 
@@ -121,11 +123,13 @@ export class PageProcess extends NodeProcess {
   }
 
   /** Runs the page's modules with the globals of a window. Those of Node.js remain for the simulation's own use. */
-  private evaluate({ program, version }: PageOptions, node: Runtime): unknown {
+  private evaluate({ program, version, neededVariables }: PageOptions, node: Runtime): unknown {
     const { load } = this;
     const { slot } = load;
     load.site = program.code();
-    this.requireVariables(load.site.packed.site?.variables ?? []);
+    const { baseUrl } = load.site.packed.document ?? {};
+    if (baseUrl !== undefined) load.baseUrl = new URL(baseUrl);
+    this.requireVariables(neededVariables);
     this.run.deployment.noteLoad(load.url, load.machine.ctx.role, version, load.site);
     this.run.deployment.noteVariables(load.id, load.site, this.app.env);
     serveFilesOf(this.app, load.site, this.run.deployment);

@@ -16,7 +16,7 @@ export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
   const image = app.emptyDisk;
   const ofFiles = publicVariables(
     role.secretFiles.map((file) => readEnvFile(resolve(app.root, file))),
-    role.page!.envPrefixes,
+    role.page!.env,
   );
   return {
     openBrowsers: (...args) => new BrowserRun(...args),
@@ -29,6 +29,7 @@ export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
         image,
         entry: role.entry,
         url: role.page!.url,
+        neededVariables: role.page!.env.defined,
         version,
       };
       return {

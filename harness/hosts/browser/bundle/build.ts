@@ -24,14 +24,16 @@ import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts"
 import { linkModules, urlsOfPage } from "./as-served.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
+import { rootBaseOf } from "./html.ts";
 import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
 import { liveGlobal, liveGlobalsOf } from "./live-globals.ts";
-import { type Mode, referencedConfigOf } from "./project.ts";
+import { type EnvRules, type Mode, referencedConfigOf } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
-import { siteOfHtml, siteOfScript } from "./site.ts";
+import { siteOfScript } from "./site.ts";
 import { urlPathOf } from "./urls.ts";
 import { variablesIn } from "./variables.ts";
-import { checkConstants, defaultEnvPrefixes, variablesOfConfig, viteConfigOf } from "./vite-config.ts";
+import { defaultEnvPrefixes } from "./vite-config.ts";
+import { checkNeeds, definedVariablesIn } from "./vite-needs.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
@@ -47,8 +49,7 @@ export interface ScriptBundle extends Bundle {
   readonly entry: string;
   /** Undefined if no module imports `seedquake/node`. */
   readonly nodeUse: NodeUse | undefined;
-  /** The beginnings of the names of those variables in env files that the page may see. */
-  readonly envPrefixes: readonly string[];
+  readonly env: EnvRules;
 }
 
 const [javaScript, typeScript] = [
@@ -97,15 +98,15 @@ function buildOptions(entry: string, { from, mode, isWorker, html, globals }: Sc
 export async function bundleScript(entry: string, given: Omit<ScriptOptions, "site">): Promise<ScriptBundle> {
   const [root, from, html] = [realpathSync.native(given.root), realpathSync.native(given.from), given.html];
   const script = isAbsolute(entry) && existsSync(entry) ? realpathSync.native(entry) : entry;
-  const options = { ...given, root, from, site: html === undefined ? siteOfScript(script, from, root) : siteOfHtml(html.file) };
+  const options = { ...given, root, from, site: html?.site ?? siteOfScript(script, from, root) };
   const named = new NamedScripts(html?.base ?? "/", [...options.site.served, options.site.top]);
   const { program, code, hash, modules, entry: file, nodeUse } = await bundleOne(entry, options, named);
-  const config = html && (await viteConfigOf(html.file));
+  const config = html?.config;
   const [envPrefixes, variables] = [config?.envPrefixes ?? defaultEnvPrefixes, new Set<string>()];
   const check = async (code: string, worker?: string): Promise<void> => {
     if (config === undefined) return;
-    await checkConstants(config, code, worker);
-    for (const name of variablesOfConfig(config, code)) variables.add(name);
+    await checkNeeds(config, code, worker);
+    for (const name of definedVariablesIn(config, code)) variables.add(name);
   };
   await check(code);
   for (const script of html?.document.scripts ?? [])
@@ -120,7 +121,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
     return {
       ...bundled,
-      codeHash: hashWithoutFolders(bundled.code, bundled.paths),
+      codeHash: await hashOfCode(bundled.code, bundled.paths),
       variables: variablesIn(bundled.code, envPrefixes),
     };
   };
@@ -128,11 +129,15 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const urls = html === undefined || config !== undefined ? undefined : urlsOfPage(html, named, allModules, root);
   const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
   if (html !== undefined)
-    hashes.push(html.base, html.document.html, ...html.document.scripts.map((one) => ("text" in one ? one.text : "")));
+    hashes.push(
+      html.document.baseUrl ?? html.base,
+      html.document.html,
+      ...html.document.scripts.map((one) => ("text" in one ? one.text : "")),
+    );
   if (urls !== undefined) hashes.push(JSON.stringify(urls));
-  if (config !== undefined) hashes.push(...envPrefixes, ...variables);
   const folders = options.site.served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
-  const site = { base: named.base, folders, urls, variables: [...variables].sort() };
+  const site = { base: named.base, rootBase: html && rootBaseOf(html), folders, urls };
+  if (config !== undefined) hashes.push(...envPrefixes, ...folders);
   const name =
     hashes.length === 0
       ? hash
@@ -145,7 +150,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     text: JSON.stringify({ ...program, workers, site, document: html?.document }),
     entry: file,
     nodeUse,
-    envPrefixes,
+    env: { prefixes: envPrefixes, defined: [...variables].sort() },
   };
 }
 
@@ -187,11 +192,13 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
   };
 }
 
-/** `paths`: see `toScript`. A bundle names its modules in comments, in strings and in URLs. */
-function hashWithoutFolders(code: string, paths: Readonly<Record<string, string>>): string {
+/** Leaves out comments, and the folders of the modules that the code names in strings. `paths`: see `toScript`. */
+async function hashOfCode(code: string, paths: Readonly<Record<string, string>>): Promise<string> {
   const names = new Set(Object.entries(paths).flatMap(([name, path]) => [name, path, urlPathOf(path.replace(/\?.*/, ""))]));
-  const plain = code.replace(/(?<=^ *\/\/ ).+|(?<=")[^"\n]+(?=")/gm, (text) => (names.has(text) ? basename(text) : text));
-  return createHash("sha256").update(plain).digest("hex").slice(0, 16);
+  const plain = code.replace(/(?<=")[^"\n]+(?=")/g, (text) => (names.has(text) ? basename(text) : text));
+  const { transform } = await import("esbuild");
+  const minified = await transform(plain, { minifyWhitespace: true, legalComments: "none", logLevel: "silent" });
+  return createHash("sha256").update(minified.code).digest("hex").slice(0, 16);
 }
 
 /** Parsing a bundle takes longer than building it. The cache has only the latest script for each `key`, because a script is large. */

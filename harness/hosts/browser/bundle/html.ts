@@ -16,7 +16,8 @@ import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts
 import { isScriptType } from "../dom/limits.ts";
 import type { ImportMap, Link } from "./as-served.ts";
 import { mapBeside } from "./built-maps.ts";
-import { siteOfHtml } from "./site.ts";
+import { type Site, siteOfHtml } from "./site.ts";
+import { type ViteConfig, viteConfigOf } from "./vite-config.ts";
 
 export interface HtmlPage {
   /** The real path of the HTML file. */
@@ -31,8 +32,11 @@ export interface HtmlPage {
   readonly main: string | undefined;
   /** By the query: the code of each inline module, on the lines that it has in the file. */
   readonly inline: ReadonlyMap<string, string>;
-  /** The path of the page's URL up to its last slash, at which the folder of the file is served. */
+  /** The path of the page's base URL up to its last slash, at which the folder of the file is served. */
   readonly base: string;
+  /** Set if Vite builds the page. */
+  readonly config: ViteConfig | undefined;
+  readonly site: Site;
 }
 
 type Element = DefaultTreeAdapterTypes.Element;
@@ -45,18 +49,18 @@ function elementsIn(node: DefaultTreeAdapterTypes.Node, name: string): Element[]
   return "childNodes" in node ? node.childNodes.flatMap((child) => elementsIn(child, name)) : [];
 }
 
-/** A simulated page resolves relative URLs against its own URL. @throws BundleError if a browser would resolve them in another folder */
-function checkBase(document: DefaultTreeAdapterTypes.Document, file: string, url: string): void {
-  for (const { attrs, sourceCodeLocation } of elementsIn(document, "base")) {
-    const href = attrs.find(({ name }) => name === "href")?.value;
-    if (href === undefined) continue;
-    const [folder, own] = [URL.parse(href, url)?.href ?? url, url].map((one) => URL.parse(".", one)?.href);
-    if (folder === undefined || folder === own) return;
-    const place = `${relative(process.cwd(), file)}:${sourceCodeLocation!.startLine}`;
-    throw new BundleError(
-      `${place}: expected a <base> element that leads to the folder of the role's \`url\`, ${own}, found one that leads to ${folder}; choose a \`url\` in the folder of the <base> element`,
-    );
-  }
+/** What the first <base> element with an `href` leads to. @throws BundleError if the page's `url` is outside that folder */
+function baseUrlOf(document: DefaultTreeAdapterTypes.Document, file: string, url: string): string | undefined {
+  const hrefOf = ({ attrs }: Element): string | undefined => attrs.find(({ name }) => name === "href")?.value;
+  const element = elementsIn(document, "base").find((one) => hrefOf(one) !== undefined);
+  const baseUrl = element && URL.parse(hrefOf(element)!, url)?.href;
+  const folder = baseUrl && URL.parse(".", baseUrl)?.href;
+  if (folder === undefined) return undefined;
+  if (`${new URL(url).href}/`.startsWith(folder)) return baseUrl;
+  const place = `${relative(process.cwd(), file)}:${element!.sourceCodeLocation!.startLine}`;
+  throw new BundleError(
+    `${place}: expected a <base> element that leads to a folder of the role's \`url\`, ${url}, found one that leads to ${folder}; begin the \`url\` with that folder`,
+  );
 }
 
 /** A browser ignores a map that is not valid. `url`: that of the page. */
@@ -67,8 +71,8 @@ function readImportMap(text: string, url: string): ImportMap {
   return new Map(entries.map(([name, target]) => [name, pathOf(URL.parse(String(target), url))]));
 }
 
-/** `files`: what the role lists, of which one is HTML. `url`: that of the page. @throws BundleError */
-export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
+/** `files`: what the role lists, of which one is HTML. `ownUrl`: that of the page. @throws BundleError */
+export async function readHtmlPage(files: readonly string[], ownUrl: string): Promise<HtmlPage> {
   const at = files.findIndex(isHtml);
   const file = realpathSync.native(files[at]!);
   reportPaths([file]);
@@ -78,8 +82,11 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     throw new BundleError(
       `${relative(process.cwd(), file)}: expected HTML, found an empty file; restore it, or build the app again`,
     );
+  const config = await viteConfigOf(file);
+  const site = siteOfHtml(file, config);
   const document = parse(html, { sourceCodeLocationInfo: true });
-  checkBase(document, file, url);
+  const baseUrl = baseUrlOf(document, file, ownUrl);
+  const url = baseUrl ?? ownUrl;
   const { origin, pathname: base } = new URL(".", url);
   const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
   const importMap = new Map<string, string | undefined>();
@@ -106,7 +113,7 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
     const path = unescapeUrl(address.pathname);
     // The source of a Vite project leaves the base out.
     const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
-    const inSite = siteOfHtml(file).served.flatMap((folder) => names.map((name) => join(folder, name)));
+    const inSite = site.served.flatMap((folder) => names.map((name) => join(folder, name)));
     // A URL cannot lead above the top of the site, but a server may serve a folder above that of the page.
     const above = /^(?:\.\/)?\.\.\//.test(src) ? [join(dirname(file), unescapeUrl(src.replace(/[?#].*/, "")))] : [];
     const found = [...inSite, ...above].find(isFile);
@@ -127,14 +134,22 @@ export function readHtmlPage(files: readonly string[], url: string): HtmlPage {
   const main = modules.find((one) => !one.startsWith(file));
   return {
     file,
-    document: { html, scripts },
+    document: { html, scripts, baseUrl },
     modules: files.toSpliced(at, 1, ...modules),
     starts,
     importMap,
     main,
     inline,
     base,
+    config,
+    site,
   };
+}
+
+/** For a page in a subfolder of its project, whose URL ends with that subfolder: the path of the URL of the project's root. */
+export function rootBaseOf({ file, base, site }: HtmlPage): string | undefined {
+  const folder = encodeURI(relative(site.top, dirname(file)).replaceAll("\\", "/"));
+  return folder !== "" && base.endsWith(`/${folder}/`) ? base.slice(0, -`${folder}/`.length) : undefined;
 }
 
 /** The code of the bundle's entry, or of an inline module. A module that is only imported would be left out by `sideEffects: false`. */

@@ -9,6 +9,13 @@ import { reportPaths } from "../../common/inputs.ts";
 
 export type Mode = "production" | "development";
 
+export interface EnvRules {
+  /** The beginnings of the names of those variables in env files that a page may see. */
+  readonly prefixes: readonly string[];
+  /** The variables whose values are in Vite's configuration, and not in env files. The role must give them. */
+  readonly defined: readonly string[];
+}
+
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /**
@@ -33,7 +40,7 @@ export function envFilesIn(folder: string, mode: Mode): string[] {
 }
 
 /** The variables of env files that a page may see, with `$NAME`, `${NAME}` and `${NAME:-default}` expanded. */
-export function publicVariables(files: readonly Variables[], prefixes: readonly string[]): Record<string, string> {
+export function publicVariables(files: readonly Variables[], { prefixes, defined }: EnvRules): Record<string, string> {
   const all: Variables = Object.assign({}, ...files);
   const expand = (name: string, outer: readonly string[]): string =>
     (outer.includes(name) ? "" : (all[name] ?? "")).replace(
@@ -43,6 +50,6 @@ export function publicVariables(files: readonly Variables[], prefixes: readonly 
         return other === undefined ? "$" : expand(other, [...outer, name]) || fallback;
       },
     );
-  const names = Object.keys(all).filter((name) => prefixes.some((prefix) => name.startsWith(prefix)));
+  const names = Object.keys(all).filter((name) => !defined.includes(name) && prefixes.some((prefix) => name.startsWith(prefix)));
   return Object.fromEntries(names.map((name) => [name, expand(name, [])]));
 }

@@ -2,19 +2,20 @@
 
 import { dirname, isAbsolute, join } from "node:path";
 import { rootOf } from "../../nodejs/modules/bundle.ts";
+import type { ViteConfig } from "./vite-config.ts";
 
 export interface Site {
-  /** What `fetch` finds. The first is named `public`. */
+  /** What `fetch` finds. The first is the folder of public files. */
   readonly served: readonly string[];
   /** What "/" means in an import, as in Vite. The script of a worker may be there too. */
   readonly top: string;
 }
 
-/** As in Vite: the folder of the HTML file, and `public` in it. */
-export const siteOfHtml = (file: string): Site => ({
-  served: [join(dirname(file), "public"), dirname(file)],
-  top: dirname(file),
-});
+/** As in Vite: the project's root, and `public` in it. Without a configuration, the root is the folder of the HTML file. */
+export function siteOfHtml(file: string, config: ViteConfig | undefined): Site {
+  const { root, publicDir } = config ?? { root: dirname(file), publicDir: join(dirname(file), "public") };
+  return { served: [...new Set([publicDir, dirname(file), root])], top: root };
+}
 
 /**
  * A script may be anywhere in its project, which need not have a package.json.

@@ -35,9 +35,9 @@ type Mounts = readonly (readonly [base: string, folder: string])[];
 const mountsBySite = new WeakMap<PackedSite, Mounts>();
 
 /** A server that has a module also has the files beside it, wherever the page's own URL is. */
-function mountsOf({ base, folders, urls = {} }: PackedSite): Mounts {
+function mountsOf({ base, rootBase = base, folders, urls = {} }: PackedSite): Mounts {
   const ofModules = Object.entries(urls).map(([path, url]) => [url.replace(/[^/]*$/, ""), dirname(path)] as const);
-  const all = [...folders.map((folder) => [base, folder] as const), ...ofModules];
+  const all = [...[base, rootBase].flatMap((at) => folders.map((folder) => [at, folder] as const)), ...ofModules];
   return [...new Map(all.map((mount) => [mount.join(), mount])).values()];
 }
 

@@ -36,6 +36,7 @@ function print(expression, config, { files = {}, env = {} } = {}) {
     "main.js": `console.log(${expression});`,
     "vite.config.js": `export default ${config};`,
     ".env": "VITE_A=a\nAPP_B=b\nOTHER=c",
+    "settings/.env": "VITE_A=z",
   };
   return runPage({ page: "", role: { page: "./index.html", env }, files: { ...project, ...files } });
 }
@@ -43,22 +44,28 @@ function print(expression, config, { files = {}, env = {} } = {}) {
 it.each([
   ["{}", "a,,"],
   ['{ envPrefix: "APP_" }', ",b,"],
+  ['{ plugins: [plugin({ envPrefix: "APP_", envDir: "settings" })] }', "a,,"],
+  ['{ envDir: "settings" }', "z,,"],
+  ['{ envDir: fileURLToPath(new URL("./settings", import.meta.url)) }', "z,,"],
   ['{ envPrefix: ["VITE_", "APP_"] }', "a,b,"],
 ])("a page of the configuration %s sees the variables %s", async (config, expected) => {
   const { lines } = await print('["VITE_A", "APP_B", "OTHER"].map((name) => import.meta.env[name]).join()', config);
   expect(lines("tab")).toEqual([expected]);
 });
 
-it("a computed prefix is refused only if the page reads variables", async () => {
-  const config = '{ envPrefix: ["VITE_", prefix] }';
-  await expect(print("import.meta.env.APP_B", config)).rejects.toThrow("vite.config.js computes the `envPrefix`");
+it.each([
+  ["envPrefix", '{ envPrefix: ["VITE_", prefix] }'],
+  ["envDir", "{ envDir: findWorkspace() }"],
+])("a computed %s is refused only if the page reads variables", async (key, config) => {
+  await expect(print("import.meta.env.APP_B", config)).rejects.toThrow(`vite.config.js computes the \`${key}\``);
   expect((await print("1", config)).run.verdict).toBe("valid");
 });
 
 it.each([
   ['{ define: { "import.meta.env.RELEASE": "1", "import.meta.env.UNUSED": "1" } }', "import.meta.env.RELEASE", "RELEASE"],
   ['{ define: { "process.env.RELEASE": "1" } }', "process.env.RELEASE", "RELEASE"],
-  ['{ envDir: "../settings" }', "import.meta.env.MODE && import.meta.env.VITE_API", "VITE_API"],
+  ['{ define: { "import.meta.env.VITE_A": "1" } }', "(({ VITE_A }) => VITE_A)(import.meta.env)", "VITE_A"],
+  ['{ define: { "process.env.A": "1", "process.env.B": "1" } }', "({ B: process.env.A }).B", "A"],
 ])("with the configuration %s, the role must give a value to %s", async (config, expression, name) => {
   const { run } = await print(expression, config);
   expect(run.unknown).toContain(`which seedquake does not run: ${name}; give each a value in the role's \`env\``);
@@ -79,6 +86,7 @@ it.each([
   ['{ build: { rollupOptions: { input: ["index.html", "admin/index.html"] } } }', "/assets/@project/app/admin"],
   ['{ build: { rollupOptions: { input: resolve(__dirname, "admin", "index.html") } } }', "/assets/@project/app/admin"],
   ['{ build: { outDir: "admin", rollupOptions: { input: "index.html" } } }', ""],
+  ['{ plugins: [{ closeBundle: () => copy("admin/index.html", "404.html") }] }', ""],
 ])("a page in a subfolder is a source only if the configuration builds it: %s", async (config, folder) => {
   const files = {
     "admin/index.html": html,
@@ -88,3 +96,19 @@ it.each([
   const { lines } = await runPage({ page: "", role: { page: "./admin/index.html" }, files });
   expect(lines("tab")).toEqual([`https://app.test${folder}/main.js`]);
 });
+
+it.each(["https://app.test/", "https://app.test/admin/"])(
+  "a second page at %s has the files of the project's root",
+  async (url) => {
+    const files = {
+      "src/admin/index.html": '<script type="module" src="/main.js"></script>',
+      "src/main.js": 'console.log(import.meta.env.VITE_A, await (await fetch("/data.txt")).text());',
+      "src/.env": "VITE_A=a",
+      "static/data.txt": "data",
+      "vite.config.js": `const root = path.join(__dirname, "/src");
+      export default { root, publicDir: "../static", build: { rollupOptions: { input: { admin: resolve(root, "admin/index.html") } } } };`,
+    };
+    const { lines } = await runPage({ page: "", role: { page: "./src/admin/index.html", url }, files });
+    expect(lines("tab")).toEqual(["a data"]);
+  },
+);

@@ -165,7 +165,7 @@ it.each<[string, PageRun, string]>([
   [
     "a base that the role's URL does not have",
     withHtml("", '<base target="_top"><base href="/todo/">'),
-    "index.html:2: expected a <base> element that leads to the folder of the role's `url`, https://app.test/, found one that leads to https://app.test/todo/",
+    "index.html:2: expected a <base> element that leads to a folder of the role's `url`, https://app.test/, found one that leads to https://app.test/todo/",
   ],
   ["a missing build", { page: "", role: { page: "./dist/index.html" } }, "build the app first"],
   ["a component of Vue", withHtml('import "./App.vue";', "", { files: { "App.vue": "" } }), "vite build --sourcemap"],
@@ -180,8 +180,16 @@ it.each<[string, PageRun, string]>([
   await expect(runPage(options)).rejects.toThrow(message);
 });
 
-it("accepts a base that leads to the folder of the role's URL", async () => {
-  expect((await runPage(withHtml("", '<base href="/"><base href="/ignored/">'))).run.verdict).toBe("valid");
+it("resolves relative URLs against the first base element, whatever the route is", async () => {
+  const files = {
+    "index.html": '<base href="/todo/"><base href="/ignored/"><script type="module" src="page.js"></script>',
+    "data.txt": "data",
+    "sw.js": "",
+  };
+  const page = `history.pushState(null, "", "/todo/lists/7/edit");
+    console.log(await (await fetch("data.txt")).text(), (await navigator.serviceWorker.register("sw.js")).scope, document.baseURI);`;
+  const { lines } = await runPage({ page, files, role: { page: "./index.html", url: "https://app.test/todo/lists/7" } });
+  expect(lines("tab")).toEqual(["data https://app.test/todo/ https://app.test/todo/"]);
 });
 
 it("marks the result of an import() as a module, which Vue tests for", async () => {

@@ -9,6 +9,7 @@ export type NetworkScope = Pick<
   | "machine"
   | "profile"
   | "url"
+  | "baseUrl"
   | "isAlive"
   | "isOnline"
   | "onNetwork"

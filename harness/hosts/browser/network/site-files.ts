@@ -78,7 +78,7 @@ export function publishedPath(proc: AppProcess, url: URL): string {
   return site?.deployment.publish(site.code, url) ?? url.pathname;
 }
 
-type Scope = Pick<NetworkScope, "app" | "url">;
+type Scope = Pick<NetworkScope, "app" | "url" | "baseUrl">;
 
 const pathOf = (scope: Scope, url: URL): string | undefined =>
   url.origin === scope.url.origin ? pathOfUrl(url.pathname) : undefined;
@@ -108,7 +108,7 @@ export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer |
  * @throws a TypeError for an invalid URL.
  */
 export function urlOfRequest(scope: Scope, given: string): URL {
-  const url = new URL(given, scope.url);
+  const url = new URL(given, scope.baseUrl);
   const isNearScript = [url, scope.url].every(({ pathname }) => pathname.startsWith(reservedPrefix));
   const site = sites.get(scope.app);
   if (!isNearScript || site === undefined || site.lines.has(url.pathname)) return url;

@@ -55,16 +55,18 @@ export interface PackedProgram extends Packed {
 /** Its paths are those that the program sees. */
 export interface PackedSite {
   readonly base: string;
-  /** They are served at the path `base`. */
+  /** Set for a page in a subfolder of its site: the path of the site's top. */
+  readonly rootBase?: string | undefined;
+  /** They are served at both of these paths. */
   readonly folders: readonly string[];
   /** Set for a page that needs no bundler. By the path of each module, and of each file that a module names: the path of its URL. */
   readonly urls?: Readonly<Record<string, string>> | undefined;
-  /** The variables that the page or its workers need, and whose values only the configuration of Vite knows. */
-  readonly variables: readonly string[];
 }
 
 export interface PackedDocument {
   readonly html: string;
+  /** Set if it has a <base> element. */
+  readonly baseUrl?: string | undefined;
   /** Its classic scripts. One that is no file of the project has only its URL. */
   readonly scripts: readonly (
     | { readonly text: string; readonly file: string; readonly map?: string | undefined }

@@ -37,8 +37,8 @@ export class ServiceWorkerContainer extends PageTarget {
   /** A scope above the script is accepted, since the real server may allow it with a header. */
   async register(script: unknown, options?: { readonly scope?: unknown; readonly type?: unknown } | null): Promise<unknown> {
     const { origin, view } = this.#link;
-    const url = urlIn(view.load.url, script, "script");
-    const { href: scope } = options?.scope === undefined ? new URL("./", url) : urlIn(view.load.url, options.scope, "scope");
+    const url = urlIn(view.load.baseUrl, script, "script");
+    const { href: scope } = options?.scope === undefined ? new URL("./", url) : urlIn(view.load.baseUrl, options.scope, "scope");
     const type = options?.type === "module" ? "module" : "classic";
     return new Promise((resolve, reject) =>
       origin.register(view.load, scope, { url, type }, (registration, error) => {
@@ -50,7 +50,7 @@ export class ServiceWorkerContainer extends PageTarget {
 
   async getRegistration(url: unknown = ""): Promise<unknown> {
     const { origin, view } = this.#link;
-    const registration = origin.match(urlIn(view.load.url, url, "document"));
+    const registration = origin.match(urlIn(view.load.baseUrl, url, "document"));
     return view.reply(registration?.newest && view.registrationOf(registration));
   }
 
