@@ -7,7 +7,7 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, realpathSync, statSync } from "node:fs";
-import { basename, isAbsolute, join, relative, resolve } from "node:path";
+import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
 import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "../../common/cache.ts";
 import {
@@ -135,8 +135,11 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
       ...html.document.scripts.map((one) => ("text" in one ? one.text : "")),
     );
   if (urls !== undefined) hashes.push(JSON.stringify(urls));
-  const folders = options.site.served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
-  const site = { base: named.base, rootBase: html && rootBaseOf(html), folders, urls };
+  const rootBase = html && rootBaseOf(html);
+  // Below `rootBase`, the page's own folder is served as a part of the root.
+  const served = options.site.served.filter((folder) => rootBase === undefined || folder !== dirname(html!.file));
+  const folders = served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
+  const site = { base: named.base, rootBase, folders, urls };
   if (config !== undefined) hashes.push(...envPrefixes, ...folders);
   const name =
     hashes.length === 0
@@ -192,10 +195,12 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
   };
 }
 
-/** Leaves out comments, and the folders of the modules that the code names in strings. `paths`: see `toScript`. */
+/** Leaves out comments, and the folders of the modules and files that the code names in strings. `paths`: see `toScript`. */
 async function hashOfCode(code: string, paths: Readonly<Record<string, string>>): Promise<string> {
   const names = new Set(Object.entries(paths).flatMap(([name, path]) => [name, path, urlPathOf(path.replace(/\?.*/, ""))]));
-  const plain = code.replace(/(?<=")[^"\n]+(?=")/g, (text) => (names.has(text) ? basename(text) : text));
+  const plain = code
+    .replace(/(?<=")[^"\n]+(?=")/g, (text) => (names.has(text) ? basename(text) : text))
+    .replace(/(?<=\.FileUrl\(")[^"]*\//g, "");
   const { transform } = await import("esbuild");
   const minified = await transform(plain, { minifyWhitespace: true, legalComments: "none", logLevel: "silent" });
   return createHash("sha256").update(minified.code).digest("hex").slice(0, 16);

@@ -53,7 +53,8 @@ function elementsIn(node: DefaultTreeAdapterTypes.Node, name: string): Element[]
 function baseUrlOf(document: DefaultTreeAdapterTypes.Document, file: string, url: string): string | undefined {
   const hrefOf = ({ attrs }: Element): string | undefined => attrs.find(({ name }) => name === "href")?.value;
   const element = elementsIn(document, "base").find((one) => hrefOf(one) !== undefined);
-  const baseUrl = element && URL.parse(hrefOf(element)!, url)?.href;
+  // Vite replaces %BASE_URL% and the like by the base of a build, which the role's `url` says too.
+  const baseUrl = element && URL.parse(hrefOf(element)!.replace(/.*%[A-Z]\w{2,}%.*/, "."), url)?.href;
   const folder = baseUrl && URL.parse(".", baseUrl)?.href;
   if (folder === undefined) return undefined;
   if (`${new URL(url).href}/`.startsWith(folder)) return baseUrl;

@@ -37,7 +37,7 @@ const mountsBySite = new WeakMap<PackedSite, Mounts>();
 /** A server that has a module also has the files beside it, wherever the page's own URL is. */
 function mountsOf({ base, rootBase = base, folders, urls = {} }: PackedSite): Mounts {
   const ofModules = Object.entries(urls).map(([path, url]) => [url.replace(/[^/]*$/, ""), dirname(path)] as const);
-  const all = [...[base, rootBase].flatMap((at) => folders.map((folder) => [at, folder] as const)), ...ofModules];
+  const all = [...folders.map((folder) => [rootBase, folder] as const), ...ofModules];
   return [...new Map(all.map((mount) => [mount.join(), mount])).values()];
 }
 

@@ -46,6 +46,9 @@ it.each([
   ['{ envPrefix: "APP_" }', ",b,"],
   ['{ plugins: [plugin({ envPrefix: "APP_", envDir: "settings" })] }', "a,,"],
   ['{ envDir: "settings" }', "z,,"],
+  ['{ envDir: join(dirname(fileURLToPath(import.meta.url)), "settings") }', "z,,"],
+  ['() => { const paths = { root: "..", envDir: "settings" }; return { base: paths.root }; }', "a,,"],
+  ['() => { const config = { envDir: "settings" }; return config; }', "z,,"],
   ['{ envDir: fileURLToPath(new URL("./settings", import.meta.url)) }', "z,,"],
   ['{ envPrefix: ["VITE_", "APP_"] }', "a,b,"],
 ])("a page of the configuration %s sees the variables %s", async (config, expected) => {
@@ -64,6 +67,7 @@ it.each([
 it.each([
   ['{ define: { "import.meta.env.RELEASE": "1", "import.meta.env.UNUSED": "1" } }', "import.meta.env.RELEASE", "RELEASE"],
   ['{ define: { "process.env.RELEASE": "1" } }', "process.env.RELEASE", "RELEASE"],
+  ['{ define: { "process.env": { RELEASE: "1" } } }', "process.env.RELEASE", "RELEASE"],
   ['{ define: { "import.meta.env.VITE_A": "1" } }', "(({ VITE_A }) => VITE_A)(import.meta.env)", "VITE_A"],
   ['{ define: { "process.env.A": "1", "process.env.B": "1" } }', "({ B: process.env.A }).B", "A"],
 ])("with the configuration %s, the role must give a value to %s", async (config, expression, name) => {
@@ -112,3 +116,20 @@ it.each(["https://app.test/", "https://app.test/admin/"])(
     expect(lines("tab")).toEqual(["a data"]);
   },
 );
+
+it("a second page does not find the public files in its own folder", async () => {
+  const files = {
+    "admin/index.html": html,
+    "admin/main.js":
+      'for (const name of ["own.txt", "data.txt"]) console.log(await fetch(name).then(({ ok }) => ok, () => false));',
+    "admin/own.txt": "",
+    "public/data.txt": "",
+    "vite.config.js": 'export default { build: { rollupOptions: { input: "admin/index.html" } } };',
+  };
+  const { lines } = await runPage({ page: "", role: { page: "./admin/index.html", url: "https://app.test/admin/" }, files });
+  expect(lines("tab")).toEqual(["true", "false"]);
+});
+
+it("a computed public folder is refused", async () => {
+  await expect(print("1", "{ publicDir: findAssets() }")).rejects.toThrow("does not give `publicDir` as a string");
+});

@@ -15,7 +15,8 @@ export interface ViteConfig {
   /** The keys of `define`. */
   readonly defined: readonly string[];
   readonly root: string;
-  readonly publicDir: string;
+  /** Undefined if the configuration computes it, or has none. */
+  readonly publicDir: string | undefined;
   /** The folder of the env files. Undefined if the configuration computes it. */
   readonly envDir: string | undefined;
   /** The beginnings of the names of those variables in env files that a page may see. Undefined if the configuration computes them. */
@@ -39,7 +40,7 @@ function itemsOf(node: AnyNode): (AnyNode | null)[] {
 
 interface Source {
   readonly code: string;
-  readonly folder: string;
+  readonly file: string;
   /** By name: the values of the variables at the top of the file. */
   readonly variables: ReadonlyMap<string, AnyNode>;
 }
@@ -48,7 +49,8 @@ interface Source {
 function textOf(node: AnyNode | null | undefined, source: Source): string | undefined {
   if (node === null || node === undefined) return undefined;
   const codeOf = ({ start, end }: AnyNode): string => source.code.slice(start, end);
-  if (["__dirname", "import.meta.dirname", "process.cwd()"].includes(codeOf(node))) return source.folder;
+  if (["__dirname", "import.meta.dirname", "process.cwd()"].includes(codeOf(node))) return dirname(source.file);
+  if (["__filename", "import.meta.filename", "import.meta.url"].includes(codeOf(node))) return source.file;
   if (node.type === "Literal") return typeof node.value === "string" ? node.value : undefined;
   if (node.type === "Identifier") {
     const value = source.variables.get(node.name);
@@ -57,39 +59,68 @@ function textOf(node: AnyNode | null | undefined, source: Source): string | unde
   if (node.type !== "CallExpression" && node.type !== "NewExpression") return undefined;
   const name = codeOf(node.callee).split(".").at(-1)!;
   const parts = node.arguments.slice(0, name === "URL" ? 1 : undefined).map((one) => textOf(one, source));
-  if (!["resolve", "join", "fileURLToPath", "URL"].includes(name) || !parts.every((part) => part !== undefined)) return undefined;
-  return name === "join" ? join(...parts) : resolve(source.folder, ...parts);
+  if (!parts.every((part) => part !== undefined)) return undefined;
+  if (name === "join") return join(...parts);
+  if (name === "dirname") return dirname(join(...parts));
+  return ["resolve", "fileURLToPath", "URL"].includes(name) ? resolve(dirname(source.file), ...parts) : undefined;
+}
+
+/** The keys of a `define` object. `"process.env": { A: 1 }` has the key process.env.A. */
+function keysOfDefine(node: AnyNode): string[] {
+  return (node.type === "ObjectExpression" ? node.properties : []).flatMap((one) => {
+    const key = keyOf(one);
+    const members = key?.endsWith(".env") && one.type === "Property" ? keysOfDefine(one.value) : [];
+    return key === undefined ? [] : [key, ...members.map((member) => `${key}.${member}`)];
+  });
+}
+
+/** `settings`: by a path of keys such as build.outDir. An object in a variable counts only if that variable becomes the configuration. */
+function findSettings(code: string): { defined: string[]; settings: Map<string, AnyNode>; variables: Source["variables"] } {
+  const [defined, variables, exported] = [[] as string[], new Map<string, AnyNode>(), new Set<string>()];
+  const properties: { readonly keys: string; readonly value: AnyNode; readonly variable: string | undefined }[] = [];
+  const codeOf = ({ start, end }: AnyNode): string => code.slice(start, end);
+  ancestor(parse(code, { ecmaVersion: "latest", sourceType: "module" }), {
+    VariableDeclarator({ id, init }, _, path) {
+      if (id.type === "Identifier" && init && path.at(-3)!.type === "Program") variables.set(id.name, init);
+    },
+    Identifier({ name }, _, path) {
+      const parent = path.at(-2) as AnyNode;
+      const isPassed = parent.type === "CallExpression" && codeOf(parent.callee).endsWith("Config");
+      const isResult = ["ExportDefaultDeclaration", "ReturnStatement", "SpreadElement"].includes(parent.type);
+      if ((isPassed || isResult) && !(path as AnyNode[]).some(keyOf)) exported.add(name);
+    },
+    Property(node, _, path) {
+      const declarator = (path as AnyNode[]).findLast((one) => one.type === "VariableDeclarator");
+      const keys = (path as AnyNode[]).flatMap((one) => keyOf(one) ?? []).join(".");
+      properties.push({ keys, value: node.value, variable: declarator && codeOf(declarator.id) });
+      if (keyOf(node) === "define") defined.push(...keysOfDefine(node.value));
+    },
+  });
+  const own = properties.filter(({ variable }) => variable === undefined || exported.has(variable));
+  return { defined, settings: new Map(own.map(({ keys, value }) => [keys, value])), variables };
 }
 
 async function readViteConfig(file: string): Promise<ViteConfig> {
   reportPaths([file]);
   const { transform } = await import("esbuild");
   const { code } = await transform(readFileSync(file, "utf8"), { loader: "ts", target: "node26" }).catch(() => ({ code: "" }));
-  const [defined, settings, variables] = [[] as string[], new Map<string, AnyNode>(), new Map<string, AnyNode>()];
-  ancestor(parse(code, { ecmaVersion: "latest", sourceType: "module" }), {
-    VariableDeclarator({ id, init }, _, path) {
-      if (id.type === "Identifier" && init && path.at(-3)!.type === "Program") variables.set(id.name, init);
-    },
-    Property(node, _, path) {
-      settings.set((path as AnyNode[]).flatMap((one) => keyOf(one) ?? []).join("."), node.value);
-      if (keyOf(node) === "define" && node.value.type === "ObjectExpression")
-        defined.push(...node.value.properties.flatMap((one) => keyOf(one) ?? []));
-    },
-  });
-  const source = { code, folder: dirname(file), variables };
+  const { defined, settings, variables } = findSettings(code);
+  const source = { code, file, variables };
+  const folder = dirname(file);
   const textsOf = (key: string, fallback: readonly string[]): readonly (string | undefined)[] =>
     settings.has(key) ? itemsOf(settings.get(key)!).map((one) => textOf(one, source)) : fallback;
-  const root = resolve(source.folder, textsOf("root", [])[0] ?? "");
-  const [[envDir], prefixes] = [textsOf("envDir", [""]), textsOf("envPrefix", defaultEnvPrefixes)];
+  const root = resolve(folder, textsOf("root", [])[0] ?? "");
+  const [[publicDir], [envDir]] = [textsOf("publicDir", ["public"]), textsOf("envDir", [""])];
+  const prefixes = textsOf("envPrefix", defaultEnvPrefixes);
   const inputs = ["input", "build.rollupOptions.input", "build.rolldownOptions.input"].flatMap((key) => textsOf(key, []));
   return {
     file,
     defined,
     root,
-    publicDir: resolve(root, textsOf("publicDir", [])[0] ?? "public"),
+    publicDir: publicDir === undefined ? undefined : resolve(root, publicDir),
     envDir: envDir === undefined ? undefined : resolve(root, envDir),
-    envPrefixes: prefixes.every((prefix) => prefix !== undefined) ? prefixes : undefined,
-    pages: [join(root, "index.html"), ...inputs.flatMap((input) => (input === undefined ? [] : resolve(source.folder, input)))],
+    envPrefixes: prefixes.every((prefix): prefix is string => Boolean(prefix)) ? prefixes : undefined,
+    pages: [join(root, "index.html"), ...inputs.flatMap((input) => (input === undefined ? [] : resolve(folder, input)))],
   };
 }
 

@@ -23,7 +23,7 @@ async function firstGlobalIn(code: string, names: readonly string[]): Promise<st
 
 /**
  * `code`: the page's bundle, or the script of the worker in the file `worker`.
- * @throws BundleError if the code uses a constant of `define`, or env files whose settings are computed
+ * @throws BundleError if the code uses a constant of `define`, or files whose settings are computed
  */
 export async function checkNeeds(config: ViteConfig, code: string, worker?: string): Promise<void> {
   const build = "run `vite build --sourcemap` and name its output in `page`";
@@ -31,6 +31,8 @@ export async function checkNeeds(config: ViteConfig, code: string, worker?: stri
   const refuse = (what: string, advice: string): never => {
     throw new BundleError(`${relative(process.cwd(), config.file)} ${what}, and seedquake does not run that file; ${advice}`);
   };
+  if (config.publicDir === undefined)
+    refuse("does not give `publicDir` as a string", `${build}, or write the setting as a string`);
   const computed = config.envDir === undefined ? "envDir" : config.envPrefixes === undefined ? "envPrefix" : undefined;
   if (computed !== undefined && readsMetaEnv.test(code))
     refuse(`computes the \`${computed}\` of the variables that ${user} reads`, `${build}, or write the setting as a string`);

@@ -180,6 +180,11 @@ it.each<[string, PageRun, string]>([
   await expect(runPage(options)).rejects.toThrow(message);
 });
 
+it("takes a base element with a placeholder of Vite to mean the folder of the role's URL", async () => {
+  const { lines } = await runPage(withHtml('console.log(new Request("a").url);', '<base href="%VITE_BASE%/">'));
+  expect(lines("tab")).toEqual(["https://app.test/a"]);
+});
+
 it("resolves relative URLs against the first base element, whatever the route is", async () => {
   const files = {
     "index.html": '<base href="/todo/"><base href="/ignored/"><script type="module" src="page.js"></script>',

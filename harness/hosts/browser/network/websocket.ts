@@ -19,7 +19,7 @@ function socketScopeOf(page: NetworkScope, builtin: (name: string) => unknown): 
     proc: app,
     builtin,
     policy: chromiumPolicy,
-    baseUrl: page.url,
+    baseUrl: page.baseUrl,
     open: new Set(),
     queueTask: (work) => page.post("network", work),
     afterTask: (work) => page.afterTask(work),

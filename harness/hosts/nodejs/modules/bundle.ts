@@ -57,7 +57,7 @@ export interface PackedSite {
   readonly base: string;
   /** Set for a page in a subfolder of its site: the path of the site's top. */
   readonly rootBase?: string | undefined;
-  /** They are served at both of these paths. */
+  /** They are served at `rootBase`, or else at `base`. */
   readonly folders: readonly string[];
   /** Set for a page that needs no bundler. By the path of each module, and of each file that a module names: the path of its URL. */
   readonly urls?: Readonly<Record<string, string>> | undefined;
