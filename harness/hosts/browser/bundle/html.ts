@@ -53,15 +53,23 @@ function elementsIn(node: DefaultTreeAdapterTypes.Node, name: string): Element[]
 function baseUrlOf(document: DefaultTreeAdapterTypes.Document, file: string, url: string): string | undefined {
   const hrefOf = ({ attrs }: Element): string | undefined => attrs.find(({ name }) => name === "href")?.value;
   const element = elementsIn(document, "base").find((one) => hrefOf(one) !== undefined);
-  // Vite replaces %BASE_URL% and the like by the base of a build, which the role's `url` says too.
-  const baseUrl = element && URL.parse(hrefOf(element)!.replace(/.*%[A-Z]\w{2,}%.*/, "."), url)?.href;
+  if (element === undefined) return undefined;
+  const refuse = (found: string, advice: string): never => {
+    const place = `${relative(process.cwd(), file)}:${element.sourceCodeLocation!.startLine}`;
+    throw new BundleError(
+      `${place}: expected a <base> element that leads to a folder of the role's \`url\`, ${url}, found ${found}; ${advice}`,
+    );
+  };
+  // Vite replaces %BASE_URL% and the like by the base of a build, with which the role's `url` must then end.
+  const [placeholder] = /%[A-Z]\w{2,}%/.exec(hrefOf(element)!) ?? [];
+  if (placeholder !== undefined && !new URL(url).pathname.endsWith("/"))
+    refuse(`the placeholder ${placeholder}`, "end the `url` with the base that it stands for, or test the build");
+  const baseUrl = URL.parse(placeholder === undefined ? hrefOf(element)! : ".", url)?.href;
   const folder = baseUrl && URL.parse(".", baseUrl)?.href;
   if (folder === undefined) return undefined;
-  if (`${new URL(url).href}/`.startsWith(folder)) return baseUrl;
-  const place = `${relative(process.cwd(), file)}:${element!.sourceCodeLocation!.startLine}`;
-  throw new BundleError(
-    `${place}: expected a <base> element that leads to a folder of the role's \`url\`, ${url}, found one that leads to ${folder}; begin the \`url\` with that folder`,
-  );
+  return `${new URL(url).href}/`.startsWith(folder)
+    ? baseUrl
+    : refuse(`one that leads to ${folder}`, "begin the `url` with that folder");
 }
 
 /** A browser ignores a map that is not valid. `url`: that of the page. */

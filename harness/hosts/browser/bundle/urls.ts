@@ -46,7 +46,7 @@ function pathsInSite({ site, document, entry }: PackedProgram, pathname: string)
   if (site === undefined) return [];
   if (pathname === site.base) return document === undefined ? [] : [entry];
   return mountsBySite.getOrInsertComputed(site, mountsOf).flatMap(([base, folder]) => {
-    const path = unescapeUrl(pathname.slice(base.length));
+    const path = unescapeUrl(pathname.replace(/\/$/, "/index.html").slice(base.length));
     // A server does not serve hidden files, such as .env.
     return !pathname.startsWith(base) || /\0|(?:^|[/\\])\.(?!well-known\/)/.test(path) ? [] : `${folder}/${path}`;
   });

@@ -46,6 +46,8 @@ it.each([
   ['{ envPrefix: "APP_" }', ",b,"],
   ['{ plugins: [plugin({ envPrefix: "APP_", envDir: "settings" })] }', "a,,"],
   ['{ envDir: "settings" }', "z,,"],
+  ['() => config; const config = { envDir: "settings" }', "z,,"],
+  ['() => { const envPrefix = ["APP_"]; return { envPrefix, publicDir: false }; }', ",b,"],
   ['{ envDir: join(dirname(fileURLToPath(import.meta.url)), "settings") }', "z,,"],
   ['() => { const paths = { root: "..", envDir: "settings" }; return { base: paths.root }; }', "a,,"],
   ['() => { const config = { envDir: "settings" }; return config; }', "z,,"],
@@ -67,6 +69,7 @@ it.each([
 it.each([
   ['{ define: { "import.meta.env.RELEASE": "1", "import.meta.env.UNUSED": "1" } }', "import.meta.env.RELEASE", "RELEASE"],
   ['{ define: { "process.env.RELEASE": "1" } }', "process.env.RELEASE", "RELEASE"],
+  ['() => { const define = { "process.env.RELEASE": "1" }; return { define }; }', "process.env.RELEASE", "RELEASE"],
   ['{ define: { "process.env": { RELEASE: "1" } } }', "process.env.RELEASE", "RELEASE"],
   ['{ define: { "import.meta.env.VITE_A": "1" } }', "(({ VITE_A }) => VITE_A)(import.meta.env)", "VITE_A"],
   ['{ define: { "process.env.A": "1", "process.env.B": "1" } }', "({ B: process.env.A }).B", "A"],
@@ -117,17 +120,18 @@ it.each(["https://app.test/", "https://app.test/admin/"])(
   },
 );
 
-it("a second page does not find the public files in its own folder", async () => {
+it("a second page finds the first one, but no public file in its own folder", async () => {
   const files = {
     "admin/index.html": html,
     "admin/main.js":
-      'for (const name of ["own.txt", "data.txt"]) console.log(await fetch(name).then(({ ok }) => ok, () => false));',
+      'for (const name of ["own.txt", "/", "data.txt"]) console.log(await fetch(name).then(({ ok }) => ok, () => false));',
     "admin/own.txt": "",
+    "index.html": html,
     "public/data.txt": "",
     "vite.config.js": 'export default { build: { rollupOptions: { input: "admin/index.html" } } };',
   };
   const { lines } = await runPage({ page: "", role: { page: "./admin/index.html", url: "https://app.test/admin/" }, files });
-  expect(lines("tab")).toEqual(["true", "false"]);
+  expect(lines("tab")).toEqual(["true", "true", "false"]);
 });
 
 it("a computed public folder is refused", async () => {

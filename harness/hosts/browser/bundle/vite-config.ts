@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type AnyNode, parse } from "acorn";
+import { type AnyNode, parse, type VariableDeclaration } from "acorn";
 import { ancestor } from "acorn-walk";
 import { reportPaths } from "../../common/inputs.ts";
 import { rootOf } from "../../nodejs/modules/bundle.ts";
@@ -15,7 +15,7 @@ export interface ViteConfig {
   /** The keys of `define`. */
   readonly defined: readonly string[];
   readonly root: string;
-  /** Undefined if the configuration computes it, or has none. */
+  /** Undefined if the configuration computes it. Without such a folder, it is the root. */
   readonly publicDir: string | undefined;
   /** The folder of the env files. Undefined if the configuration computes it. */
   readonly envDir: string | undefined;
@@ -41,7 +41,7 @@ function itemsOf(node: AnyNode): (AnyNode | null)[] {
 interface Source {
   readonly code: string;
   readonly file: string;
-  /** By name: the values of the variables at the top of the file. */
+  /** By name: the values of the file's constants. */
   readonly variables: ReadonlyMap<string, AnyNode>;
 }
 
@@ -81,19 +81,24 @@ function findSettings(code: string): { defined: string[]; settings: Map<string, 
   const codeOf = ({ start, end }: AnyNode): string => code.slice(start, end);
   ancestor(parse(code, { ecmaVersion: "latest", sourceType: "module" }), {
     VariableDeclarator({ id, init }, _, path) {
-      if (id.type === "Identifier" && init && path.at(-3)!.type === "Program") variables.set(id.name, init);
+      const isConstant = (path.at(-2) as VariableDeclaration).kind === "const";
+      // A name that is declared twice stands for itself, so its value is not known.
+      if (id.type === "Identifier" && init && isConstant) variables.set(id.name, variables.has(id.name) ? id : init);
     },
     Identifier({ name }, _, path) {
       const parent = path.at(-2) as AnyNode;
       const isPassed = parent.type === "CallExpression" && codeOf(parent.callee).endsWith("Config");
-      const isResult = ["ExportDefaultDeclaration", "ReturnStatement", "SpreadElement"].includes(parent.type);
+      const isResult = ["ExportDefaultDeclaration", "ReturnStatement", "ArrowFunctionExpression", "SpreadElement"].includes(
+        parent.type,
+      );
       if ((isPassed || isResult) && !(path as AnyNode[]).some(keyOf)) exported.add(name);
     },
     Property(node, _, path) {
       const declarator = (path as AnyNode[]).findLast((one) => one.type === "VariableDeclarator");
       const keys = (path as AnyNode[]).flatMap((one) => keyOf(one) ?? []).join(".");
-      properties.push({ keys, value: node.value, variable: declarator && codeOf(declarator.id) });
-      if (keyOf(node) === "define") defined.push(...keysOfDefine(node.value));
+      const value = (node.value.type === "Identifier" && variables.get(node.value.name)) || node.value;
+      properties.push({ keys, value, variable: declarator && codeOf(declarator.id) });
+      if (keyOf(node) === "define") defined.push(...keysOfDefine(value));
     },
   });
   const own = properties.filter(({ variable }) => variable === undefined || exported.has(variable));
@@ -110,7 +115,8 @@ async function readViteConfig(file: string): Promise<ViteConfig> {
   const textsOf = (key: string, fallback: readonly string[]): readonly (string | undefined)[] =>
     settings.has(key) ? itemsOf(settings.get(key)!).map((one) => textOf(one, source)) : fallback;
   const root = resolve(folder, textsOf("root", [])[0] ?? "");
-  const [[publicDir], [envDir]] = [textsOf("publicDir", ["public"]), textsOf("envDir", [""])];
+  const isOff = (settings.get("publicDir") as { value?: unknown } | undefined)?.value === false;
+  const [[publicDir], [envDir]] = [isOff ? ["."] : textsOf("publicDir", ["public"]), textsOf("envDir", [""])];
   const prefixes = textsOf("envPrefix", defaultEnvPrefixes);
   const inputs = ["input", "build.rollupOptions.input", "build.rolldownOptions.input"].flatMap((key) => textsOf(key, []));
   return {

@@ -167,6 +167,15 @@ it.each<[string, PageRun, string]>([
     withHtml("", '<base target="_top"><base href="/todo/">'),
     "index.html:2: expected a <base> element that leads to a folder of the role's `url`, https://app.test/, found one that leads to https://app.test/todo/",
   ],
+  [
+    "a placeholder as the base of a deep link",
+    {
+      page: "",
+      role: { page: "./index.html", url: "https://app.test/todos/7" },
+      files: { "index.html": '<base href="%BASE_URL%">' },
+    },
+    "found the placeholder %BASE_URL%",
+  ],
   ["a missing build", { page: "", role: { page: "./dist/index.html" } }, "build the app first"],
   ["a component of Vue", withHtml('import "./App.vue";', "", { files: { "App.vue": "" } }), "vite build --sourcemap"],
   [
