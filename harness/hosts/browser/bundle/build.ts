@@ -135,7 +135,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
       ...html.document.scripts.map((one) => ("text" in one ? one.text : "")),
     );
   if (urls !== undefined) hashes.push(JSON.stringify(urls));
-  const rootBase = html && rootBaseOf(html);
+  const rootBase = html && rootBaseOf(html.file, html.site.top, html.base);
   // Below `rootBase`, the page's own folder is served as a part of the root.
   const served = options.site.served.filter((folder) => rootBase === undefined || folder !== dirname(html!.file));
   const folders = served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));

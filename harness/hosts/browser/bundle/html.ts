@@ -50,7 +50,7 @@ function elementsIn(node: DefaultTreeAdapterTypes.Node, name: string): Element[]
 }
 
 /** What the first <base> element with an `href` leads to. @throws BundleError if the page's `url` is outside that folder */
-function baseUrlOf(document: DefaultTreeAdapterTypes.Document, file: string, url: string): string | undefined {
+function baseUrlOf(document: DefaultTreeAdapterTypes.Document, file: string, url: string, { top }: Site): string | undefined {
   const hrefOf = ({ attrs }: Element): string | undefined => attrs.find(({ name }) => name === "href")?.value;
   const element = elementsIn(document, "base").find((one) => hrefOf(one) !== undefined);
   if (element === undefined) return undefined;
@@ -64,7 +64,8 @@ function baseUrlOf(document: DefaultTreeAdapterTypes.Document, file: string, url
   const [placeholder] = /%[A-Z]\w{2,}%/.exec(hrefOf(element)!) ?? [];
   if (placeholder !== undefined && !new URL(url).pathname.endsWith("/"))
     refuse(`the placeholder ${placeholder}`, "end the `url` with the base that it stands for, or test the build");
-  const baseUrl = URL.parse(placeholder === undefined ? hrefOf(element)! : ".", url)?.href;
+  const toRoot = rootBaseOf(file, top, new URL(".", url).pathname) ?? ".";
+  const baseUrl = URL.parse(placeholder === undefined ? hrefOf(element)! : toRoot, url)?.href;
   const folder = baseUrl && URL.parse(".", baseUrl)?.href;
   if (folder === undefined) return undefined;
   return `${new URL(url).href}/`.startsWith(folder)
@@ -94,7 +95,7 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string): Pr
   const config = await viteConfigOf(file);
   const site = siteOfHtml(file, config);
   const document = parse(html, { sourceCodeLocationInfo: true });
-  const baseUrl = baseUrlOf(document, file, ownUrl);
+  const baseUrl = baseUrlOf(document, file, ownUrl, site);
   const url = baseUrl ?? ownUrl;
   const { origin, pathname: base } = new URL(".", url);
   const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
@@ -128,7 +129,7 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string): Pr
     const found = [...inSite, ...above].find(isFile);
     if (found === undefined && type === "module") {
       const advice =
-        'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"; for a page in a subfolder of a build, build with `--base ./`';
+        'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"; for a page in a subfolder of a build, name its source, or build with `--base ./`';
       throw new BundleError(`${relative(process.cwd(), file)}:${line}: there is no file for the script "${src}"; ${advice}`);
     }
     // The app's server may generate a classic script.
@@ -155,9 +156,9 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string): Pr
   };
 }
 
-/** For a page in a subfolder of its project, whose URL ends with that subfolder: the path of the URL of the project's root. */
-export function rootBaseOf({ file, base, site }: HtmlPage): string | undefined {
-  const folder = encodeURI(relative(site.top, dirname(file)).replaceAll("\\", "/"));
+/** For a page in a subfolder of its project, whose `base` ends with that subfolder: the path of the URL of the project's root. */
+export function rootBaseOf(file: string, root: string, base: string): string | undefined {
+  const folder = encodeURI(relative(root, dirname(file)).replaceAll("\\", "/"));
   return folder !== "" && base.endsWith(`/${folder}/`) ? base.slice(0, -`${folder}/`.length) : undefined;
 }
 

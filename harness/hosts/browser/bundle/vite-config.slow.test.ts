@@ -47,7 +47,7 @@ it.each([
   ['{ plugins: [plugin({ envPrefix: "APP_", envDir: "settings" })] }', "a,,"],
   ['{ envDir: "settings" }', "z,,"],
   ['() => config; const config = { envDir: "settings" }', "z,,"],
-  ['() => { const envPrefix = ["APP_"]; return { envPrefix, publicDir: false }; }', ",b,"],
+  ['() => { let envPrefix = ["APP_"]; return { envPrefix, publicDir: false }; }', ",b,"],
   ['{ envDir: join(dirname(fileURLToPath(import.meta.url)), "settings") }', "z,,"],
   ['() => { const paths = { root: "..", envDir: "settings" }; return { base: paths.root }; }', "a,,"],
   ['() => { const config = { envDir: "settings" }; return config; }', "z,,"],
@@ -60,6 +60,8 @@ it.each([
 
 it.each([
   ["envPrefix", '{ envPrefix: ["VITE_", prefix] }'],
+  ["envPrefix", '() => { const envPrefix = ["VITE_"]; envPrefix.push("APP_"); return { envPrefix }; }'],
+  ["envDir", '() => { let envDir = "."; if (isCi) envDir = ".."; return { envDir }; }'],
   ["envDir", "{ envDir: findWorkspace() }"],
 ])("a computed %s is refused only if the page reads variables", async (key, config) => {
   await expect(print("import.meta.env.APP_B", config)).rejects.toThrow(`vite.config.js computes the \`${key}\``);
@@ -69,7 +71,11 @@ it.each([
 it.each([
   ['{ define: { "import.meta.env.RELEASE": "1", "import.meta.env.UNUSED": "1" } }', "import.meta.env.RELEASE", "RELEASE"],
   ['{ define: { "process.env.RELEASE": "1" } }', "process.env.RELEASE", "RELEASE"],
-  ['() => { const define = { "process.env.RELEASE": "1" }; return { define }; }', "process.env.RELEASE", "RELEASE"],
+  [
+    '() => { const own = { "process.env.RELEASE": "1" }, define = { ...own }; return { define }; }',
+    "process.env.RELEASE",
+    "RELEASE",
+  ],
   ['{ define: { "process.env": { RELEASE: "1" } } }', "process.env.RELEASE", "RELEASE"],
   ['{ define: { "import.meta.env.VITE_A": "1" } }', "(({ VITE_A }) => VITE_A)(import.meta.env)", "VITE_A"],
   ['{ define: { "process.env.A": "1", "process.env.B": "1" } }', "({ B: process.env.A }).B", "A"],

@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type AnyNode, parse, type VariableDeclaration } from "acorn";
+import { type AnyNode, parse } from "acorn";
 import { ancestor } from "acorn-walk";
 import { reportPaths } from "../../common/inputs.ts";
 import { rootOf } from "../../nodejs/modules/bundle.ts";
@@ -41,8 +41,14 @@ function itemsOf(node: AnyNode): (AnyNode | null)[] {
 interface Source {
   readonly code: string;
   readonly file: string;
-  /** By name: the values of the file's constants. */
+  /** By name: the values of those variables of the file that never change. */
   readonly variables: ReadonlyMap<string, AnyNode>;
+}
+
+/** What a variable was declared as before this use. Any other node stands for itself. */
+function declaredValueOf(node: AnyNode, variables: Source["variables"]): AnyNode {
+  const value = node.type === "Identifier" ? variables.get(node.name) : undefined;
+  return value !== undefined && value.end < node.start ? value : node;
 }
 
 /** The string or path that an expression spells out, if it does. */
@@ -52,10 +58,8 @@ function textOf(node: AnyNode | null | undefined, source: Source): string | unde
   if (["__dirname", "import.meta.dirname", "process.cwd()"].includes(codeOf(node))) return dirname(source.file);
   if (["__filename", "import.meta.filename", "import.meta.url"].includes(codeOf(node))) return source.file;
   if (node.type === "Literal") return typeof node.value === "string" ? node.value : undefined;
-  if (node.type === "Identifier") {
-    const value = source.variables.get(node.name);
-    return value !== undefined && value.end < node.start ? textOf(value, source) : undefined;
-  }
+  const value = declaredValueOf(node, source.variables);
+  if (value !== node) return textOf(value, source);
   if (node.type !== "CallExpression" && node.type !== "NewExpression") return undefined;
   const name = codeOf(node.callee).split(".").at(-1)!;
   const parts = node.arguments.slice(0, name === "URL" ? 1 : undefined).map((one) => textOf(one, source));
@@ -66,10 +70,12 @@ function textOf(node: AnyNode | null | undefined, source: Source): string | unde
 }
 
 /** The keys of a `define` object. `"process.env": { A: 1 }` has the key process.env.A. */
-function keysOfDefine(node: AnyNode): string[] {
+function keysOfDefine(given: AnyNode, variables: Source["variables"]): string[] {
+  const node = declaredValueOf(given, variables);
   return (node.type === "ObjectExpression" ? node.properties : []).flatMap((one) => {
+    if (one.type === "SpreadElement") return keysOfDefine(one.argument, variables);
     const key = keyOf(one);
-    const members = key?.endsWith(".env") && one.type === "Property" ? keysOfDefine(one.value) : [];
+    const members = key?.endsWith(".env") ? keysOfDefine(one.value, variables) : [];
     return key === undefined ? [] : [key, ...members.map((member) => `${key}.${member}`)];
   });
 }
@@ -77,14 +83,16 @@ function keysOfDefine(node: AnyNode): string[] {
 /** `settings`: by a path of keys such as build.outDir. An object in a variable counts only if that variable becomes the configuration. */
 function findSettings(code: string): { defined: string[]; settings: Map<string, AnyNode>; variables: Source["variables"] } {
   const [defined, variables, exported] = [[] as string[], new Map<string, AnyNode>(), new Set<string>()];
+  const changed = new Set<string>();
   const properties: { readonly keys: string; readonly value: AnyNode; readonly variable: string | undefined }[] = [];
   const codeOf = ({ start, end }: AnyNode): string => code.slice(start, end);
   ancestor(parse(code, { ecmaVersion: "latest", sourceType: "module" }), {
-    VariableDeclarator({ id, init }, _, path) {
-      const isConstant = (path.at(-2) as VariableDeclaration).kind === "const";
+    VariableDeclarator({ id, init }) {
       // A name that is declared twice stands for itself, so its value is not known.
-      if (id.type === "Identifier" && init && isConstant) variables.set(id.name, variables.has(id.name) ? id : init);
+      if (id.type === "Identifier" && init) variables.set(id.name, variables.has(id.name) ? id : init);
     },
+    AssignmentExpression: ({ left }) => void changed.add(codeOf(left).split(/[.[]/)[0]!),
+    CallExpression: ({ callee }) => void changed.add(/^(\w+)\.(?:push|unshift|splice)$/.exec(codeOf(callee))?.[1] ?? ""),
     Identifier({ name }, _, path) {
       const parent = path.at(-2) as AnyNode;
       const isPassed = parent.type === "CallExpression" && codeOf(parent.callee).endsWith("Config");
@@ -96,13 +104,13 @@ function findSettings(code: string): { defined: string[]; settings: Map<string, 
     Property(node, _, path) {
       const declarator = (path as AnyNode[]).findLast((one) => one.type === "VariableDeclarator");
       const keys = (path as AnyNode[]).flatMap((one) => keyOf(one) ?? []).join(".");
-      const value = (node.value.type === "Identifier" && variables.get(node.value.name)) || node.value;
-      properties.push({ keys, value, variable: declarator && codeOf(declarator.id) });
-      if (keyOf(node) === "define") defined.push(...keysOfDefine(value));
+      properties.push({ keys, value: node.value, variable: declarator && codeOf(declarator.id) });
+      if (keyOf(node) === "define") defined.push(...keysOfDefine(node.value, variables));
     },
   });
+  for (const name of changed) variables.delete(name);
   const own = properties.filter(({ variable }) => variable === undefined || exported.has(variable));
-  return { defined, settings: new Map(own.map(({ keys, value }) => [keys, value])), variables };
+  return { defined, settings: new Map(own.map(({ keys, value }) => [keys, declaredValueOf(value, variables)])), variables };
 }
 
 async function readViteConfig(file: string): Promise<ViteConfig> {
