@@ -14,6 +14,7 @@ import type { RoleHost } from "./role-host.ts";
 
 export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
   const image = app.emptyDisk;
+  const { base } = role.page!.env;
   const ofFiles = publicVariables(
     role.secretFiles.map((file) => readEnvFile(resolve(app.root, file))),
     role.page!.env,
@@ -25,7 +26,13 @@ export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
       const options = {
         ...app.machineOptions,
         program: app.programOf(role.program),
-        env: () => withSecretsLearned({ ...ofFiles, ...(typeof env === "function" ? env(nodeOf(ctx)) : env), ...fromScenario }),
+        env: () =>
+          withSecretsLearned({
+            ...(base && { BASE_URL: base }),
+            ...ofFiles,
+            ...(typeof env === "function" ? env(nodeOf(ctx)) : env),
+            ...fromScenario,
+          }),
         image,
         entry: role.entry,
         url: role.page!.url,

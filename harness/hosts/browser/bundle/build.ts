@@ -153,7 +153,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     text: JSON.stringify({ ...program, workers, site, document: html?.document }),
     entry: file,
     nodeUse,
-    env: { prefixes: envPrefixes, defined: [...variables].sort() },
+    env: { prefixes: envPrefixes, defined: [...variables].sort(), base: config?.hasBase ? (rootBase ?? named.base) : undefined },
   };
 }
 

@@ -14,6 +14,8 @@ export interface EnvRules {
   readonly prefixes: readonly string[];
   /** The variables whose values are in Vite's configuration, and not in env files. The role must give them. */
   readonly defined: readonly string[];
+  /** The value of `BASE_URL` if Vite's configuration has a base: the path at which the site's files are served. */
+  readonly base: string | undefined;
 }
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;

@@ -30,7 +30,7 @@ it("a page that only copies a constant of Vite's configuration to its window is 
 const html = '<script type="module" src="./main.js"></script>';
 
 /** Runs index.html, whose script prints an expression. */
-function print(expression, config, { files = {}, env = {} } = {}) {
+function print(expression, config, { files = {}, env = {}, url = "https://app.test/" } = {}) {
   const project = {
     "index.html": html,
     "main.js": `console.log(${expression});`,
@@ -38,7 +38,7 @@ function print(expression, config, { files = {}, env = {} } = {}) {
     ".env": "VITE_A=a\nAPP_B=b\nOTHER=c",
     "settings/.env": "VITE_A=z",
   };
-  return runPage({ page: "", role: { page: "./index.html", env }, files: { ...project, ...files } });
+  return runPage({ page: "", role: { page: "./index.html", env, url }, files: { ...project, ...files } });
 }
 
 it.each([
@@ -76,6 +76,7 @@ it.each([
     "process.env.RELEASE",
     "RELEASE",
   ],
+  ['{ define: { "process.env": loadEnv() } }', "process.env.NODE_ENV && process.env.RELEASE", "RELEASE"],
   ['{ define: { "process.env": { RELEASE: "1" } } }', "process.env.RELEASE", "RELEASE"],
   ['{ define: { "import.meta.env.VITE_A": "1" } }', "(({ VITE_A }) => VITE_A)(import.meta.env)", "VITE_A"],
   ['{ define: { "process.env.A": "1", "process.env.B": "1" } }', "({ B: process.env.A }).B", "A"],
@@ -99,6 +100,8 @@ it.each([
   ['{ build: { rollupOptions: { input: ["index.html", "admin/index.html"] } } }', "/assets/@project/app/admin"],
   ['{ build: { rollupOptions: { input: resolve(__dirname, "admin", "index.html") } } }', "/assets/@project/app/admin"],
   ['{ build: { outDir: "admin", rollupOptions: { input: "index.html" } } }', ""],
+  ["{ build: { rollupOptions: { input: findPages() } } }", "/assets/@project/app/admin"],
+  ['{ build: { outDir: "admin", rollupOptions: { input: findPages() } } }', ""],
   ['{ plugins: [{ closeBundle: () => copy("admin/index.html", "404.html") }] }', ""],
 ])("a page in a subfolder is a source only if the configuration builds it: %s", async (config, folder) => {
   const files = {
@@ -142,4 +145,12 @@ it("a second page finds the first one, but no public file in its own folder", as
 
 it("a computed public folder is refused", async () => {
   await expect(print("1", "{ publicDir: findAssets() }")).rejects.toThrow("does not give `publicDir` as a string");
+});
+
+it.each([
+  ['{ base: "/todo/" }', "https://app.test/todo/", "/todo/"],
+  ['{ base: "/todo/" }', "https://app.test/", "/"],
+  ["{}", "https://app.test/lists/7", "/"],
+])("with the configuration %s, BASE_URL at %s is %s", async (config, url, expected) => {
+  expect((await print("import.meta.env.BASE_URL", config, { url })).lines("tab")).toEqual([expected]);
 });

@@ -4,7 +4,7 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, resolve, sep } from "node:path";
 import { type AnyNode, parse } from "acorn";
 import { ancestor } from "acorn-walk";
 import { reportPaths } from "../../common/inputs.ts";
@@ -21,8 +21,10 @@ export interface ViteConfig {
   readonly envDir: string | undefined;
   /** The beginnings of the names of those variables in env files that a page may see. Undefined if the configuration computes them. */
   readonly envPrefixes: readonly string[] | undefined;
-  /** The HTML files that it builds. */
-  readonly pages: readonly string[];
+  /** Whether it sets another `base` than the top of the origin. */
+  readonly hasBase: boolean;
+  /** Whether an HTML file is one of its pages. If it computes its inputs, any file of the root may be one, apart from output and public files. */
+  builds(html: string): boolean;
 }
 
 export const defaultEnvPrefixes: readonly string[] = ["VITE_"];
@@ -69,13 +71,14 @@ function textOf(node: AnyNode | null | undefined, source: Source): string | unde
   return ["resolve", "fileURLToPath", "URL"].includes(name) ? resolve(dirname(source.file), ...parts) : undefined;
 }
 
-/** The keys of a `define` object. `"process.env": { A: 1 }` has the key process.env.A. */
+/** The keys of a `define` object. `"process.env": { A: 1 }` has the key process.env.A, and a computed object has process.env.*. */
 function keysOfDefine(given: AnyNode, variables: Source["variables"]): string[] {
   const node = declaredValueOf(given, variables);
   return (node.type === "ObjectExpression" ? node.properties : []).flatMap((one) => {
     if (one.type === "SpreadElement") return keysOfDefine(one.argument, variables);
     const key = keyOf(one);
-    const members = key?.endsWith(".env") ? keysOfDefine(one.value, variables) : [];
+    const isLiteral = declaredValueOf(one.value, variables).type === "ObjectExpression";
+    const members = !key?.endsWith(".env") ? [] : isLiteral ? keysOfDefine(one.value, variables) : ["*"];
     return key === undefined ? [] : [key, ...members.map((member) => `${key}.${member}`)];
   });
 }
@@ -127,6 +130,10 @@ async function readViteConfig(file: string): Promise<ViteConfig> {
   const [[publicDir], [envDir]] = [isOff ? ["."] : textsOf("publicDir", ["public"]), textsOf("envDir", [""])];
   const prefixes = textsOf("envPrefix", defaultEnvPrefixes);
   const inputs = ["input", "build.rollupOptions.input", "build.rolldownOptions.input"].flatMap((key) => textsOf(key, []));
+  const pages = [join(root, "index.html"), ...inputs.flatMap((input) => (input === undefined ? [] : resolve(folder, input)))];
+  const [outDir] = textsOf("build.outDir", ["dist"]);
+  // A computed folder may be any, so it counts as the root.
+  const isIn = (html: string, name = ""): boolean => html.startsWith(resolve(root, name) + sep);
   return {
     file,
     defined,
@@ -134,7 +141,10 @@ async function readViteConfig(file: string): Promise<ViteConfig> {
     publicDir: publicDir === undefined ? undefined : resolve(root, publicDir),
     envDir: envDir === undefined ? undefined : resolve(root, envDir),
     envPrefixes: prefixes.every((prefix): prefix is string => Boolean(prefix)) ? prefixes : undefined,
-    pages: [join(root, "index.html"), ...inputs.flatMap((input) => (input === undefined ? [] : resolve(folder, input)))],
+    hasBase: textsOf("base", ["/"])[0] !== "/",
+    builds: (html) =>
+      pages.includes(html) ||
+      (inputs.includes(undefined) && isIn(html, "") && !isIn(html, outDir) && !isIn(html, isOff ? outDir : publicDir)),
   };
 }
 
@@ -148,5 +158,5 @@ export async function viteConfigOf(html: string): Promise<ViteConfig | undefined
   while (viteConfigIn(folder) === undefined && folder !== root) folder = dirname(folder);
   const file = viteConfigIn(folder);
   const config = file === undefined ? undefined : await readViteConfig(file);
-  return folder === dirname(html) || config?.pages.includes(html) ? config : undefined;
+  return folder === dirname(html) || config?.builds(html) ? config : undefined;
 }

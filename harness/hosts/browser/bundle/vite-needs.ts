@@ -3,11 +3,13 @@
 import { basename, relative } from "node:path";
 import escapeRegExp from "escape-string-regexp";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
+import { helpers } from "./script.ts";
 import type { ViteConfig } from "./vite-config.ts";
 
 /** What projects define only to imitate what a simulated page has already. */
 const provided = /^(?:global|process|process\.env|import\.meta\.vitest|.*\.env\.(?:NODE_ENV|MODE|PROD|DEV|SSR))$/;
 const envMember = /^(?:import\.meta|process)\.env\./;
+const readOfProcessEnv = new RegExp(`${helpers}\\.env\\??\\.(\\w+)`, "g");
 /** How a bundle reads `import.meta.env`. */
 const readsMetaEnv = /\.meta\("[^"]*"\)\??\.env\b/;
 
@@ -42,16 +44,22 @@ export async function checkNeeds(config: ViteConfig, code: string, worker?: stri
   const candidates = constants.filter((one) => code.includes(one) && !isAssigned(one));
   const name = await firstGlobalIn(code, candidates);
   if (name === undefined) return;
-  const advice = worker === undefined ? `${build}, or assign globalThis.${name} in a script that \`page\` lists first` : build;
+  const advice =
+    worker === undefined && !name.includes(".")
+      ? `${build}, or assign globalThis.${name} in a script that \`page\` lists first`
+      : build;
   refuse(`defines ${name}, which ${user} uses`, advice);
 }
 
 /** The variables of `define` that `code` may read. Vite replaces `process.env.A` only in that form, but adds to the object `import.meta.env`. */
 export function definedVariablesIn({ defined }: ViteConfig, code: string): string[] {
-  return defined.flatMap((key) => {
-    if (provided.test(key) || !envMember.test(key)) return [];
-    const name = key.replace(envMember, "");
-    const before = key.startsWith("import.meta") && readsMetaEnv.test(code) ? "\\b" : "\\.env\\??\\.";
-    return new RegExp(`${before}${escapeRegExp(name)}\\b`).test(code) ? name : [];
-  });
+  const read = [...code.matchAll(readOfProcessEnv)].map(([, name]) => `process.env.${name}`);
+  return defined
+    .flatMap((key) => (key === "process.env.*" ? read : key))
+    .flatMap((key) => {
+      if (provided.test(key) || !envMember.test(key)) return [];
+      const name = key.replace(envMember, "");
+      const before = key.startsWith("import.meta") && readsMetaEnv.test(code) ? "\\b" : "\\.env\\??\\.";
+      return new RegExp(`${before}${escapeRegExp(name)}\\b`).test(code) ? name : [];
+    });
 }
