@@ -33,7 +33,7 @@ import { siteOfScript } from "./site.ts";
 import { urlPathOf } from "./urls.ts";
 import { variablesIn } from "./variables.ts";
 import { defaultEnvPrefixes } from "./vite-config.ts";
-import { checkNeeds, definedVariablesIn } from "./vite-needs.ts";
+import { baseUrlOf, checkNeeds, definedVariablesIn, mayReadFromMetaEnv } from "./vite-needs.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
@@ -103,10 +103,13 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const { program, code, hash, modules, entry: file, nodeUse } = await bundleOne(entry, options, named);
   const config = html?.config;
   const [envPrefixes, variables] = [config?.envPrefixes ?? defaultEnvPrefixes, new Set<string>()];
+  const rootBase = html && rootBaseOf(html.file, html.site.top, html.base);
+  const baseUrl = config && baseUrlOf(config, rootBase ?? named.base);
   const check = async (code: string, worker?: string): Promise<void> => {
     if (config === undefined) return;
     await checkNeeds(config, code, worker);
     for (const name of definedVariablesIn(config, code)) variables.add(name);
+    if (baseUrl === undefined && mayReadFromMetaEnv(code, "BASE_URL")) variables.add("BASE_URL");
   };
   await check(code);
   for (const script of html?.document.scripts ?? [])
@@ -135,7 +138,6 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
       ...html.document.scripts.map((one) => ("text" in one ? one.text : "")),
     );
   if (urls !== undefined) hashes.push(JSON.stringify(urls));
-  const rootBase = html && rootBaseOf(html.file, html.site.top, html.base);
   // Below `rootBase`, the page's own folder is served as a part of the root.
   const served = options.site.served.filter((folder) => rootBase === undefined || folder !== dirname(html!.file));
   const folders = served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
@@ -153,7 +155,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     text: JSON.stringify({ ...program, workers, site, document: html?.document }),
     entry: file,
     nodeUse,
-    env: { prefixes: envPrefixes, defined: [...variables].sort(), base: config?.hasBase ? (rootBase ?? named.base) : undefined },
+    env: { prefixes: envPrefixes, defined: [...variables].sort(), base: baseUrl === "/" ? undefined : baseUrl },
   };
 }
 

@@ -14,7 +14,7 @@ export interface EnvRules {
   readonly prefixes: readonly string[];
   /** The variables whose values are in Vite's configuration, and not in env files. The role must give them. */
   readonly defined: readonly string[];
-  /** The value of `BASE_URL` if Vite's configuration has a base: the path at which the site's files are served. */
+  /** The value of `BASE_URL` if it is not "/". */
   readonly base: string | undefined;
 }
 

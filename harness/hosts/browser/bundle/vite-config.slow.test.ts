@@ -46,6 +46,7 @@ it.each([
   ['{ envPrefix: "APP_" }', ",b,"],
   ['{ plugins: [plugin({ envPrefix: "APP_", envDir: "settings" })] }', "a,,"],
   ['{ envDir: "settings" }', "z,,"],
+  ['{ envDir: new URL("settings", import.meta.url).pathname }', "z,,"],
   ['() => config; const config = { envDir: "settings" }', "z,,"],
   ['() => { let envPrefix = ["APP_"]; return { envPrefix, publicDir: false }; }', ",b,"],
   ['{ envDir: join(dirname(fileURLToPath(import.meta.url)), "settings") }', "z,,"],
@@ -77,6 +78,7 @@ it.each([
     "RELEASE",
   ],
   ['{ define: { "process.env": loadEnv() } }', "process.env.NODE_ENV && process.env.RELEASE", "RELEASE"],
+  ['{ define: { "process.env": { ...process.env } } }', "(() => { const { VITE_A: a } = process.env; return a; })()", "VITE_A"],
   ['{ define: { "process.env": { RELEASE: "1" } } }', "process.env.RELEASE", "RELEASE"],
   ['{ define: { "import.meta.env.VITE_A": "1" } }', "(({ VITE_A }) => VITE_A)(import.meta.env)", "VITE_A"],
   ['{ define: { "process.env.A": "1", "process.env.B": "1" } }', "({ B: process.env.A }).B", "A"],
@@ -151,6 +153,14 @@ it.each([
   ['{ base: "/todo/" }', "https://app.test/todo/", "/todo/"],
   ['{ base: "/todo/" }', "https://app.test/", "/"],
   ["{}", "https://app.test/lists/7", "/"],
+  ['{ base: "./" }', "https://app.test/todo/", "./"],
+  ["{ base: findBase() }", "https://app.test/", "/"],
 ])("with the configuration %s, BASE_URL at %s is %s", async (config, url, expected) => {
   expect((await print("import.meta.env.BASE_URL", config, { url })).lines("tab")).toEqual([expected]);
+});
+
+it("the role must give BASE_URL if the base is computed, and the URL's folder may be a route", async () => {
+  const runWith = (env) => print("import.meta.env.BASE_URL", "{ base: findBase() }", { env, url: "https://app.test/lists/7" });
+  expect((await runWith({})).run.unknown).toContain("does not run: BASE_URL;");
+  expect((await runWith({ BASE_URL: "/" })).lines("tab")).toEqual(["/"]);
 });

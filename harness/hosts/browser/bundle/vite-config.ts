@@ -21,8 +21,8 @@ export interface ViteConfig {
   readonly envDir: string | undefined;
   /** The beginnings of the names of those variables in env files that a page may see. Undefined if the configuration computes them. */
   readonly envPrefixes: readonly string[] | undefined;
-  /** Whether it sets another `base` than the top of the origin. */
-  readonly hasBase: boolean;
+  /** Undefined if the configuration computes it. */
+  readonly base: string | undefined;
   /** Whether an HTML file is one of its pages. If it computes its inputs, any file of the root may be one, apart from output and public files. */
   builds(html: string): boolean;
 }
@@ -60,6 +60,7 @@ function textOf(node: AnyNode | null | undefined, source: Source): string | unde
   if (["__dirname", "import.meta.dirname", "process.cwd()"].includes(codeOf(node))) return dirname(source.file);
   if (["__filename", "import.meta.filename", "import.meta.url"].includes(codeOf(node))) return source.file;
   if (node.type === "Literal") return typeof node.value === "string" ? node.value : undefined;
+  if (node.type === "MemberExpression" && codeOf(node.property) === "pathname") return textOf(node.object, source);
   const value = declaredValueOf(node, source.variables);
   if (value !== node) return textOf(value, source);
   if (node.type !== "CallExpression" && node.type !== "NewExpression") return undefined;
@@ -71,15 +72,15 @@ function textOf(node: AnyNode | null | undefined, source: Source): string | unde
   return ["resolve", "fileURLToPath", "URL"].includes(name) ? resolve(dirname(source.file), ...parts) : undefined;
 }
 
-/** The keys of a `define` object. `"process.env": { A: 1 }` has the key process.env.A, and a computed object has process.env.*. */
+/** The keys of a `define` object. `"process.env": { A: 1 }` has the key process.env.A. The key * stands for those that are computed. */
 function keysOfDefine(given: AnyNode, variables: Source["variables"]): string[] {
   const node = declaredValueOf(given, variables);
-  return (node.type === "ObjectExpression" ? node.properties : []).flatMap((one) => {
+  if (node.type !== "ObjectExpression") return ["*"];
+  return node.properties.flatMap((one) => {
     if (one.type === "SpreadElement") return keysOfDefine(one.argument, variables);
-    const key = keyOf(one);
-    const isLiteral = declaredValueOf(one.value, variables).type === "ObjectExpression";
-    const members = !key?.endsWith(".env") ? [] : isLiteral ? keysOfDefine(one.value, variables) : ["*"];
-    return key === undefined ? [] : [key, ...members.map((member) => `${key}.${member}`)];
+    const key = keyOf(one) ?? "*";
+    const members = key.endsWith(".env") ? keysOfDefine(one.value, variables) : [];
+    return [key, ...members.map((member) => `${key}.${member}`)];
   });
 }
 
@@ -108,7 +109,7 @@ function findSettings(code: string): { defined: string[]; settings: Map<string, 
       const declarator = (path as AnyNode[]).findLast((one) => one.type === "VariableDeclarator");
       const keys = (path as AnyNode[]).flatMap((one) => keyOf(one) ?? []).join(".");
       properties.push({ keys, value: node.value, variable: declarator && codeOf(declarator.id) });
-      if (keyOf(node) === "define") defined.push(...keysOfDefine(node.value, variables));
+      if (keyOf(node) === "define") defined.push(...keysOfDefine(node.value, variables).filter((key) => key !== "*"));
     },
   });
   for (const name of changed) variables.delete(name);
@@ -141,7 +142,7 @@ async function readViteConfig(file: string): Promise<ViteConfig> {
     publicDir: publicDir === undefined ? undefined : resolve(root, publicDir),
     envDir: envDir === undefined ? undefined : resolve(root, envDir),
     envPrefixes: prefixes.every((prefix): prefix is string => Boolean(prefix)) ? prefixes : undefined,
-    hasBase: textsOf("base", ["/"])[0] !== "/",
+    base: textsOf("base", ["/"])[0],
     builds: (html) =>
       pages.includes(html) ||
       (inputs.includes(undefined) && isIn(html, "") && !isIn(html, outDir) && !isIn(html, isOff ? outDir : publicDir)),

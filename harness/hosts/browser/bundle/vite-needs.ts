@@ -9,7 +9,8 @@ import type { ViteConfig } from "./vite-config.ts";
 /** What projects define only to imitate what a simulated page has already. */
 const provided = /^(?:global|process|process\.env|import\.meta\.vitest|.*\.env\.(?:NODE_ENV|MODE|PROD|DEV|SSR))$/;
 const envMember = /^(?:import\.meta|process)\.env\./;
-const readOfProcessEnv = new RegExp(`${helpers}\\.env\\??\\.(\\w+)`, "g");
+/** How a bundle reads `process.env.A`, or `{ A, B } = process.env`. */
+const readOfProcessEnv = new RegExp(`(?<=${helpers}\\.env\\??\\.)\\w+|\\{[^{}]*\\}(?= = ${helpers}\\.env\\b(?![.?[]))`, "g");
 /** How a bundle reads `import.meta.env`. */
 const readsMetaEnv = /\.meta\("[^"]*"\)\??\.env\b/;
 
@@ -53,13 +54,25 @@ export async function checkNeeds(config: ViteConfig, code: string, worker?: stri
 
 /** The variables of `define` that `code` may read. Vite replaces `process.env.A` only in that form, but adds to the object `import.meta.env`. */
 export function definedVariablesIn({ defined }: ViteConfig, code: string): string[] {
-  const read = [...code.matchAll(readOfProcessEnv)].map(([, name]) => `process.env.${name}`);
-  return defined
-    .flatMap((key) => (key === "process.env.*" ? read : key))
-    .flatMap((key) => {
-      if (provided.test(key) || !envMember.test(key)) return [];
-      const name = key.replace(envMember, "");
-      const before = key.startsWith("import.meta") && readsMetaEnv.test(code) ? "\\b" : "\\.env\\??\\.";
-      return new RegExp(`${before}${escapeRegExp(name)}\\b`).test(code) ? name : [];
-    });
+  const ofProcess = (code.match(readOfProcessEnv) ?? []).flatMap((read) => read.match(/(?<=^|[{,]\s*)\w+/g) ?? []);
+  const isRead = (key: string, name: string): boolean =>
+    key.startsWith("process.") ? ofProcess.includes(name) : mayReadFromMetaEnv(code, name);
+  const keys = defined.flatMap((key) => (key === "process.env.*" ? ofProcess.map((name) => `process.env.${name}`) : key));
+  return keys.flatMap((key) => {
+    const name = key.replace(envMember, "");
+    return name !== key && !provided.test(key) && isRead(key, name) ? name : [];
+  });
+}
+
+export const mayReadFromMetaEnv = (code: string, name: string): boolean =>
+  readsMetaEnv.test(code) && new RegExp(`\\b${escapeRegExp(name)}\\b`).test(code);
+
+/**
+ * The value of `BASE_URL` in a build. `served`: the path at which the site's files are. Undefined if only the configuration knows whether
+ * that path is its base, or a route of the app.
+ */
+export function baseUrlOf({ base }: ViteConfig, served: string): string | undefined {
+  if (base === undefined) return served === "/" ? served : undefined;
+  if (base === "" || base === "./") return "./";
+  return base === "/" ? base : served;
 }
