@@ -75,7 +75,7 @@ export async function preparePage(
     if (statSync(resolve(from, name), { throwIfNoEntry: false })?.isFile() !== true) throw missing(name);
     return resolve(from, name);
   };
-  const html = names.some(isHtml) ? await readHtmlPage(names.map(fileOf), url) : undefined;
+  const html = names.some(isHtml) ? await readHtmlPage(names.map(fileOf), url, mode) : undefined;
   const entry = html?.file ?? (/^[./]/.test(names[0]!) ? resolve(from, names[0]!) : names[0]!);
   const options = {
     root,
@@ -91,9 +91,9 @@ export async function preparePage(
   const program = withOwnName(bundled, later);
   const { nodeUse, env } = program;
   const disk = packFiles([], root, []);
-  const secretFiles = envFilesIn(html?.config?.envDir ?? rootOf(program.entry), mode).map((file) =>
-    relative(root, file).replaceAll("\\", "/"),
-  );
+  const envDir = html?.config?.envDir ?? rootOf(program.entry);
+  const envFiles = envDir === false ? [] : envFilesIn(envDir, mode);
+  const secretFiles = envFiles.map((file) => relative(root, file).replaceAll("\\", "/"));
   const files = { program: program.name, entry: toSimulatedPath(program.entry, root), files: disk.name, secretFiles };
   return {
     hosted: { name: role, nodes: profiles * tabs, ...files, ...(nodeUse && { nodeUse }), page: { tabs, url, env } },

@@ -24,7 +24,7 @@ import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts"
 import { linkModules, urlsOfPage } from "./as-served.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
-import { rootBaseOf } from "./html.ts";
+import type { HtmlPage } from "./html.ts";
 import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
 import { liveGlobal, liveGlobalsOf } from "./live-globals.ts";
 import { type EnvRules, type Mode, referencedConfigOf } from "./project.ts";
@@ -32,8 +32,8 @@ import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfScript } from "./site.ts";
 import { urlPathOf } from "./urls.ts";
 import { variablesIn } from "./variables.ts";
-import { defaultEnvPrefixes } from "./vite-config.ts";
-import { baseUrlOf, checkNeeds, definedVariablesIn, mayReadFromMetaEnv } from "./vite-needs.ts";
+import { baseVariableOf, checkConstants, definedVariablesIn } from "./vite-needs.ts";
+import { defaultEnvPrefixes } from "./vite-settings.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
@@ -94,6 +94,17 @@ function buildOptions(entry: string, { from, mode, isWorker, html, globals }: Sc
   } satisfies BuildOptions;
 }
 
+const shortHash = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 16);
+const joinHash = (hash: string, texts: readonly string[]): string =>
+  texts.length === 0 ? hash : shortHash([hash, ...texts].join());
+
+/** What a page runs or shows apart from its bundle. */
+const textsOf = ({ document, base }: HtmlPage): string[] => [
+  document.baseUrl ?? base,
+  document.html,
+  ...document.scripts.map((one) => ("text" in one ? one.text : "")),
+];
+
 /** `entry`: an absolute path, or the name of a package. @throws BundleError */
 export async function bundleScript(entry: string, given: Omit<ScriptOptions, "site">): Promise<ScriptBundle> {
   const [root, from, html] = [realpathSync.native(given.root), realpathSync.native(given.from), given.html];
@@ -103,13 +114,11 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const { program, code, hash, modules, entry: file, nodeUse } = await bundleOne(entry, options, named);
   const config = html?.config;
   const [envPrefixes, variables] = [config?.envPrefixes ?? defaultEnvPrefixes, new Set<string>()];
-  const rootBase = html && rootBaseOf(html.file, html.site.top, html.base);
-  const baseUrl = config && baseUrlOf(config, rootBase ?? named.base);
+  const rootBase = html?.rootBase;
   const check = async (code: string, worker?: string): Promise<void> => {
     if (config === undefined) return;
-    await checkNeeds(config, code, worker);
+    await checkConstants(config, code, worker);
     for (const name of definedVariablesIn(config, code)) variables.add(name);
-    if (baseUrl === undefined && mayReadFromMetaEnv(code, "BASE_URL")) variables.add("BASE_URL");
   };
   await check(code);
   for (const script of html?.document.scripts ?? [])
@@ -130,32 +139,27 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   };
   const workers = await bundleWorkers(named, options.root, isChunk, bundleWorker, check);
   const urls = html === undefined || config !== undefined ? undefined : urlsOfPage(html, named, allModules, root);
-  const hashes = Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`);
-  if (html !== undefined)
-    hashes.push(
-      html.document.baseUrl ?? html.base,
-      html.document.html,
-      ...html.document.scripts.map((one) => ("text" in one ? one.text : "")),
-    );
-  if (urls !== undefined) hashes.push(JSON.stringify(urls));
+  if (urls === undefined && html?.configError !== undefined) throw html.configError;
   // Below `rootBase`, the page's own folder is served as a part of the root.
   const served = options.site.served.filter((folder) => rootBase === undefined || folder !== dirname(html!.file));
   const folders = served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
   const site = { base: named.base, rootBase, folders, urls };
-  if (config !== undefined) hashes.push(...envPrefixes, ...folders);
-  const name =
-    hashes.length === 0
-      ? hash
-      : createHash("sha256")
-          .update([hash, ...hashes].join())
-          .digest("hex")
-          .slice(0, 16);
+  const name = joinHash(hash, [
+    ...Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`),
+    ...(html === undefined ? [] : textsOf(html)),
+    ...(urls === undefined ? [] : [JSON.stringify(urls)]),
+    ...(config === undefined ? [] : [...envPrefixes, ...folders]),
+  ]);
   return {
     name: `${name}.code.json`,
     text: JSON.stringify({ ...program, workers, site, document: html?.document }),
     entry: file,
     nodeUse,
-    env: { prefixes: envPrefixes, defined: [...variables].sort(), base: baseUrl === "/" ? undefined : baseUrl },
+    env: {
+      prefixes: envPrefixes,
+      defined: [...variables].sort(),
+      base: config && baseVariableOf(config, rootBase ?? named.base),
+    },
   };
 }
 
@@ -178,7 +182,7 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
   const script = cachedScript([file, options.replace, options.isWorker], [code!, map!, paths, from]);
   // The hash leaves out how deep the project lies, so that it is the same on every machine.
   const hashed = JSON.stringify([script.code.replace(/(?:\.\.\/)+/g, ""), JSON.parse(map!).mappings, options.globals]);
-  const hash = createHash("sha256").update(hashed).digest("hex").slice(0, 16);
+  const hash = shortHash(hashed);
   const main = toSimulatedPath(file, root);
   const packed: PackedProgram = {
     ...{ root, entry: main, pageGlobals: options.globals, shares: false, replace: {}, listed: {}, packageFiles: {}, links: {} },
@@ -205,7 +209,7 @@ async function hashOfCode(code: string, paths: Readonly<Record<string, string>>)
     .replace(/(?<=\.FileUrl\(")[^"]*\//g, "");
   const { transform } = await import("esbuild");
   const minified = await transform(plain, { minifyWhitespace: true, legalComments: "none", logLevel: "silent" });
-  return createHash("sha256").update(minified.code).digest("hex").slice(0, 16);
+  return shortHash(minified.code);
 }
 
 /** Parsing a bundle takes longer than building it. The cache has only the latest script for each `key`, because a script is large. */

@@ -164,7 +164,7 @@ it("does not bundle the chunks that a service worker lists for its cache as work
     "late.js": "export default 1;",
     "sw.js": 'importScripts(); self.cached = ["main.js", "late.js"];',
   });
-  const html = await readHtmlPage([join(root, "index.html")], "https://app.test/");
+  const html = await readHtmlPage([join(root, "index.html")], "https://app.test/", "production");
   const { text } = await bundleScript(html.file, { root, from: root, html, replace: {}, globals: [], mode: "production" });
   expect(Object.keys(JSON.parse(text).workers)).toEqual(["/sw.js"]);
 });

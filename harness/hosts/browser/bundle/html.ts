@@ -16,10 +16,12 @@ import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts
 import { isScriptType } from "../dom/limits.ts";
 import type { ImportMap, Link } from "./as-served.ts";
 import { mapBeside } from "./built-maps.ts";
+import type { Mode } from "./project.ts";
 import { type Site, siteOfHtml } from "./site.ts";
-import { type ViteConfig, viteConfigOf } from "./vite-config.ts";
+import { type FoundConfig, findViteConfig } from "./vite-config.ts";
+import { checkPlugins } from "./vite-needs.ts";
 
-export interface HtmlPage {
+export interface HtmlPage extends FoundConfig {
   /** The real path of the HTML file. */
   readonly file: string;
   readonly document: PackedDocument;
@@ -34,8 +36,8 @@ export interface HtmlPage {
   readonly inline: ReadonlyMap<string, string>;
   /** The path of the page's base URL up to its last slash, at which the folder of the file is served. */
   readonly base: string;
-  /** Set if Vite builds the page. */
-  readonly config: ViteConfig | undefined;
+  /** For a page in a subfolder of its project, whose `base` ends with that subfolder: the path of the URL of the project's root. */
+  readonly rootBase: string | undefined;
   readonly site: Site;
 }
 
@@ -81,8 +83,22 @@ function readImportMap(text: string, url: string): ImportMap {
   return new Map(entries.map(([name, target]) => [name, pathOf(URL.parse(String(target), url))]));
 }
 
+/** The file of a script element. `path`: that of the URL which `src` leads to. */
+function findScript(
+  src: string,
+  path: string,
+  { file, base, site }: Pick<HtmlPage, "file" | "base" | "site">,
+): string | undefined {
+  // The source of a Vite project leaves the base out.
+  const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
+  const inSite = site.served.flatMap((folder) => names.map((name) => join(folder, name)));
+  // A URL cannot lead above the top of the site, but a server may serve a folder above that of the page.
+  const above = /^(?:\.\/)?\.\.\//.test(src) ? [join(dirname(file), unescapeUrl(src.replace(/[?#].*/, "")))] : [];
+  return [...inSite, ...above].find(isFile);
+}
+
 /** `files`: what the role lists, of which one is HTML. `ownUrl`: that of the page. @throws BundleError */
-export async function readHtmlPage(files: readonly string[], ownUrl: string): Promise<HtmlPage> {
+export async function readHtmlPage(files: readonly string[], ownUrl: string, mode: Mode): Promise<HtmlPage> {
   const at = files.findIndex(isHtml);
   const file = realpathSync.native(files[at]!);
   reportPaths([file]);
@@ -92,8 +108,9 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string): Pr
     throw new BundleError(
       `${relative(process.cwd(), file)}: expected HTML, found an empty file; restore it, or build the app again`,
     );
-  const config = await viteConfigOf(file);
-  const site = siteOfHtml(file, config);
+  const vite = await findViteConfig(file, mode);
+  if (vite.config !== undefined) checkPlugins(vite.config);
+  const site = siteOfHtml(file, vite.config);
   const document = parse(html, { sourceCodeLocationInfo: true });
   const baseUrl = baseUrlOf(document, file, ownUrl, site);
   const url = baseUrl ?? ownUrl;
@@ -120,13 +137,7 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string): Pr
       scripts.push({ url: src });
       continue;
     }
-    const path = unescapeUrl(address.pathname);
-    // The source of a Vite project leaves the base out.
-    const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
-    const inSite = site.served.flatMap((folder) => names.map((name) => join(folder, name)));
-    // A URL cannot lead above the top of the site, but a server may serve a folder above that of the page.
-    const above = /^(?:\.\/)?\.\.\//.test(src) ? [join(dirname(file), unescapeUrl(src.replace(/[?#].*/, "")))] : [];
-    const found = [...inSite, ...above].find(isFile);
+    const found = findScript(src, unescapeUrl(address.pathname), { file, base, site });
     if (found === undefined && type === "module") {
       const advice =
         'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"; for a page in a subfolder of a build, name its source, or build with `--base ./`';
@@ -151,13 +162,14 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string): Pr
     main,
     inline,
     base,
-    config,
+    rootBase: rootBaseOf(file, site.top, base),
+    ...vite,
     site,
   };
 }
 
-/** For a page in a subfolder of its project, whose `base` ends with that subfolder: the path of the URL of the project's root. */
-export function rootBaseOf(file: string, root: string, base: string): string | undefined {
+/** See `HtmlPage.rootBase`. */
+function rootBaseOf(file: string, root: string, base: string): string | undefined {
   const folder = encodeURI(relative(root, dirname(file)).replaceAll("\\", "/"));
   return folder !== "" && base.endsWith(`/${folder}/`) ? base.slice(0, -`${folder}/`.length) : undefined;
 }

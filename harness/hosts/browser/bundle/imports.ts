@@ -1,15 +1,17 @@
-/** Resolves the imports of a page where that differs from esbuild: substitutes, seedquake's own modules, and packages that are missing. */
+/** Resolves the imports of a page where that differs from esbuild: substitutes, Vite's aliases, seedquake's own modules, and packages that are missing. */
 
 import { existsSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, resolve } from "node:path";
 import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild, ResolveResult } from "esbuild";
+import escapeRegExp from "escape-string-regexp";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isPath, Resolver } from "../../nodejs/modules/resolve.ts";
 import type { HtmlPage } from "./html.ts";
 import { helpers } from "./script.ts";
 import type { Site } from "./site.ts";
+import type { ViteSettings } from "./vite-settings.ts";
 
 /** That of the modules which stand for a missing one, and throw when they run. */
 export const missingNamespace = "missing";
@@ -48,7 +50,9 @@ export function resolving(options: ImportOptions): Plugin {
     setup(build) {
       const imports = new Imports(build, options);
       // Each call is a round trip to esbuild, and most names are relative paths.
-      const filter = Object.keys(options.replace).some(isPath) ? /^/ : /^[^.]/;
+      const aliases = options.html?.config?.aliases ?? [];
+      const mayBeRelative = aliases.some(({ find, flags }) => flags !== undefined || find.startsWith("."));
+      const filter = mayBeRelative || Object.keys(options.replace).some(isPath) ? /^/ : /^[^.]/;
       build.onResolve({ filter }, (args) =>
         args.pluginData === isQuestion || args.kind === "entry-point" ? undefined : imports.find(args),
       );
@@ -61,6 +65,15 @@ export function resolving(options: ImportOptions): Plugin {
       }));
     },
   };
+}
+
+/** As in Vite, the first alias that fits counts, and a name also fits the paths below it. */
+function withAlias(name: string, aliases: ViteSettings["aliases"]): string {
+  for (const { find, flags, replacement } of aliases) {
+    const pattern = flags === undefined ? new RegExp(`^${escapeRegExp(find)}(?=/|$)`) : new RegExp(find, flags);
+    if (pattern.test(name)) return name.replace(pattern, replacement);
+  }
+  return name;
 }
 
 class Imports {
@@ -80,13 +93,17 @@ class Imports {
     if (ownModules.has(name)) return { path: ownModules.get(name)! };
     const byName = await this.substituteFor(name, importer);
     if (byName !== undefined) return byName;
-    const { path, errors, external } = await this.ask(name, resolveDir, kind);
-    if (errors.length === 0 && !external) return (await this.substituteFor(path, importer)) ?? this.versionForBrowsers(path);
+    const target = withAlias(name, this.options.html?.config?.aliases ?? []);
+    const { path, suffix, sideEffects, errors, external } = await this.ask(target, resolveDir, kind);
+    if (errors.length === 0 && !external) {
+      const other = (await this.substituteFor(path, importer)) ?? this.versionForBrowsers(path);
+      return other ?? (target === name ? undefined : { path, suffix, sideEffects });
+    }
     // As in Vite, "/" is the project's folder, and also the folder of its public files.
     const { top, served } = this.options.site;
-    for (const folder of /^\/(?!\/)/.test(name) ? [top, ...served] : []) {
-      const { path, suffix, errors } = await this.ask(`.${name}`, folder, kind);
-      if (errors.length === 0) return { path, suffix };
+    for (const folder of /^\/(?!\/)/.test(target) ? [top, ...served] : []) {
+      const { path, suffix, errors } = await this.ask(`.${target}`, folder, kind);
+      if (errors.length === 0) return (await this.substituteFor(path, importer)) ?? { path, suffix };
     }
     return { path: name, namespace: missingNamespace };
   }

@@ -14,7 +14,7 @@ export interface Site {
 /** As in Vite: the project's root, and `public` in it. Without a configuration, the root is the folder of the HTML file. */
 export function siteOfHtml(file: string, config: ViteConfig | undefined): Site {
   const root = config?.root ?? dirname(file);
-  const publicDir = config?.publicDir ?? join(root, "public");
+  const publicDir = config === undefined ? join(root, "public") : config.publicDir || root;
   return { served: [...new Set([publicDir, dirname(file), root])], top: root };
 }
 

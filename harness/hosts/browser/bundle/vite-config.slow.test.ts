@@ -44,47 +44,83 @@ function print(expression, config, { files = {}, env = {}, url = "https://app.te
 it.each([
   ["{}", "a,,"],
   ['{ envPrefix: "APP_" }', ",b,"],
-  ['{ plugins: [plugin({ envPrefix: "APP_", envDir: "settings" })] }', "a,,"],
+  ['{ envPrefix: ["VITE_", "APP_"], publicDir: false }', "a,b,"],
   ['{ envDir: "settings" }', "z,,"],
-  ['{ envDir: new URL("settings", import.meta.url).pathname }', "z,,"],
-  ['() => config; const config = { envDir: "settings" }', "z,,"],
-  ['() => { let envPrefix = ["APP_"]; return { envPrefix, publicDir: false }; }', ",b,"],
-  ['{ envDir: join(dirname(fileURLToPath(import.meta.url)), "settings") }', "z,,"],
-  ['() => { const paths = { root: "..", envDir: "settings" }; return { base: paths.root }; }', "a,,"],
-  ['() => { const config = { envDir: "settings" }; return config; }', "z,,"],
-  ['{ envDir: fileURLToPath(new URL("./settings", import.meta.url)) }', "z,,"],
-  ['{ envPrefix: ["VITE_", "APP_"] }', "a,b,"],
+  ["{ envDir: false }", ",,"],
+  ['{ plugins: [{ name: "own", config: () => ({ envPrefix: "APP_" }) }] }', ",b,"],
+  ['({ command }) => (command === "build" ? { envDir: "settings" } : { envPrefix: "APP_" })', "z,,"],
+  ['process.env.VITEST || process.env.NODE_ENV !== "production" ? {} : { envDir: "settings" }', "z,,"],
+  ['shared; import shared from "./shared.js"; console.log("noise")', "z,,"],
 ])("a page of the configuration %s sees the variables %s", async (config, expected) => {
-  const { lines } = await print('["VITE_A", "APP_B", "OTHER"].map((name) => import.meta.env[name]).join()', config);
+  const files = { "shared.js": 'export default { envDir: "settings" };' };
+  const { lines } = await print('["VITE_A", "APP_B", "OTHER"].map((name) => import.meta.env[name]).join()', config, { files });
   expect(lines("tab")).toEqual([expected]);
 });
 
+it("the configuration gets the mode of the role", async () => {
+  const config = '({ mode }) => (mode === "development" ? { envDir: "settings" } : {})';
+  expect((await print("import.meta.env.VITE_A", config, { env: { NODE_ENV: "development" } })).lines("tab")).toEqual(["z"]);
+});
+
 it.each([
-  ["envPrefix", '{ envPrefix: ["VITE_", prefix] }'],
-  ["envPrefix", '() => { const envPrefix = ["VITE_"]; envPrefix.push("APP_"); return { envPrefix }; }'],
-  ["envDir", '() => { let envDir = "."; if (isCi) envDir = ".."; return { envDir }; }'],
-  ["envDir", "{ envDir: findWorkspace() }"],
-])("a computed %s is refused only if the page reads variables", async (key, config) => {
-  await expect(print("import.meta.env.APP_B", config)).rejects.toThrow(`vite.config.js computes the \`${key}\``);
-  expect((await print("1", config)).run.verdict).toBe("valid");
+  ['{ store: import.meta.dirname + "/real/store.js" }', "store", "real"],
+  ['{ "@": "/real" }', "@/store", "real"],
+  ['{ "./store.js": "./real/store.js" }', "./store.js", "real"],
+  ['[{ find: /^#(\\w+)$/i, replacement: "/real/$1.js" }]', "#store", "real"],
+  ['{ sto: "/real" }', "store", "package"],
+])("with the aliases %s, the import of %s gives %s", async (aliases, name, expected) => {
+  const files = {
+    "main.js": `import value from "${name}"; console.log(value);`,
+    "store.js": 'export default "beside";',
+    "real/store.js": 'export default "real";',
+    "node_modules/store/index.js": 'export default "package";',
+  };
+  expect((await print("", `{ resolve: { alias: ${aliases} } }`, { files })).lines("tab")).toEqual([expected]);
+});
+
+it.each([
+  '{ plugins: [false, Promise.resolve([{ name: "own", transform() {} }])] }',
+  '{ plugins: [{ name: "own", transformIndexHtml() {} }] }',
+  '{ build: { rollupOptions: { plugins: [{ name: "own", load() {} }] } } }',
+  '{ worker: { plugins: () => [{ name: "own", resolveId() {} }] } }',
+])("a source is refused if a plugin may change it: %s", async (config) => {
+  await expect(print("1", config)).rejects.toThrow("vite.config.js has the plugin own, which may change the page");
+});
+
+it("a plugin of the development server does not count", async () => {
+  expect((await print("1", '{ plugins: [{ name: "own", apply: "serve", transform() {} }] }')).lines("tab")).toEqual(["1"]);
+});
+
+it.each([
+  ['{}; throw new Error("no API\\nsecret")', /could not load this file: no API; install/],
+  ["{}; process.exit(0)", /it ended its process/],
+  ['{}; import { rmSync } from "node:fs"; rmSync("main.js")', /it may not change .*main\.js/],
+])("a source is refused if its configuration fails, and a build is not: %s", async (config, message) => {
+  await expect(print("1", config)).rejects.toThrow(message);
+  const runWith = (main) => {
+    const files = { "sub/index.html": html, "sub/main.js": main, "sub/a.css": "", "vite.config.js": `export default ${config};` };
+    return runPage({ page: "", role: { page: "./sub/index.html" }, files: { ...files, "main.js": "" } });
+  };
+  await expect(runWith('import "./a.css";')).rejects.toThrow(message);
+  expect((await runWith("console.log(1);")).lines("tab")).toEqual(["1"]);
 });
 
 it.each([
   ['{ define: { "import.meta.env.RELEASE": "1", "import.meta.env.UNUSED": "1" } }', "import.meta.env.RELEASE", "RELEASE"],
   ['{ define: { "process.env.RELEASE": "1" } }', "process.env.RELEASE", "RELEASE"],
+  ['{ plugins: [{ config: () => ({ define: { "process.env.RELEASE": "1" } }) }] }', "process.env.RELEASE", "RELEASE"],
+  ['{ define: { "process.env": "window.settings" } }', "process.env.NODE_ENV && process.env.RELEASE", "RELEASE"],
   [
-    '() => { const own = { "process.env.RELEASE": "1" }, define = { ...own }; return { define }; }',
-    "process.env.RELEASE",
-    "RELEASE",
+    '{ define: { "process.env": JSON.stringify({ VITE_A: 1 }) } }',
+    "(() => { const { VITE_A: a } = process.env; return a; })()",
+    "VITE_A",
   ],
-  ['{ define: { "process.env": loadEnv() } }', "process.env.NODE_ENV && process.env.RELEASE", "RELEASE"],
-  ['{ define: { "process.env": { ...process.env } } }', "(() => { const { VITE_A: a } = process.env; return a; })()", "VITE_A"],
   ['{ define: { "process.env": { RELEASE: "1" } } }', "process.env.RELEASE", "RELEASE"],
   ['{ define: { "import.meta.env.VITE_A": "1" } }', "(({ VITE_A }) => VITE_A)(import.meta.env)", "VITE_A"],
   ['{ define: { "process.env.A": "1", "process.env.B": "1" } }', "({ B: process.env.A }).B", "A"],
 ])("with the configuration %s, the role must give a value to %s", async (config, expression, name) => {
   const { run } = await print(expression, config);
-  expect(run.unknown).toContain(`which seedquake does not run: ${name}; give each a value in the role's \`env\``);
+  expect(run.unknown).toContain(`seedquake does not take: ${name}; give each a value in the role's \`env\``);
   const given = await print(expression, config, { env: { [name]: "given" } });
   expect([given.run.verdict, ...given.lines("tab")]).toEqual(["valid", "given"]);
 });
@@ -93,17 +129,17 @@ it("the variables of a worker count too", async () => {
   const files = { "task.js": "console.log(import.meta.env.RELEASE);" };
   const start = 'new Worker(new URL("./task.js", import.meta.url), { type: "module" })';
   const { run } = await print(start, '{ define: { "import.meta.env.RELEASE": "1" } }', { files });
-  expect(run.unknown).toContain("does not run: RELEASE;");
+  expect(run.unknown).toContain("does not take: RELEASE;");
 });
 
 it.each([
   ['{ root: "admin" }', "/assets/@project/app/admin"],
-  ['{ root: resolve(import.meta.dirname, "admin") }', "/assets/@project/app/admin"],
+  ['{ root: ["ad", "min"].join("") }', "/assets/@project/app/admin"],
   ['{ build: { rollupOptions: { input: ["index.html", "admin/index.html"] } } }', "/assets/@project/app/admin"],
-  ['{ build: { rollupOptions: { input: resolve(__dirname, "admin", "index.html") } } }', "/assets/@project/app/admin"],
+  ['{ build: { rollupOptions: { input: { admin: import.meta.dirname + "/admin/index.html" } } } }', "/assets/@project/app/admin"],
   ['{ build: { outDir: "admin", rollupOptions: { input: "index.html" } } }', ""],
-  ["{ build: { rollupOptions: { input: findPages() } } }", "/assets/@project/app/admin"],
-  ['{ build: { outDir: "admin", rollupOptions: { input: findPages() } } }', ""],
+  ['{ build: { rolldownOptions: { input: "admin/index.html" } } }', "/assets/@project/app/admin"],
+  ['{ input: "admin/index.html" }', "/assets/@project/app/admin"],
   ['{ plugins: [{ closeBundle: () => copy("admin/index.html", "404.html") }] }', ""],
 ])("a page in a subfolder is a source only if the configuration builds it: %s", async (config, folder) => {
   const files = {
@@ -123,7 +159,8 @@ it.each(["https://app.test/", "https://app.test/admin/"])(
       "src/main.js": 'console.log(import.meta.env.VITE_A, await (await fetch("/data.txt")).text());',
       "src/.env": "VITE_A=a",
       "static/data.txt": "data",
-      "vite.config.js": `const root = path.join(__dirname, "/src");
+      "vite.config.js": `import { resolve } from "node:path";
+      const root = resolve("src");
       export default { root, publicDir: "../static", build: { rollupOptions: { input: { admin: resolve(root, "admin/index.html") } } } };`,
     };
     const { lines } = await runPage({ page: "", role: { page: "./src/admin/index.html", url }, files });
@@ -145,22 +182,12 @@ it("a second page finds the first one, but no public file in its own folder", as
   expect(lines("tab")).toEqual(["true", "true", "false"]);
 });
 
-it("a computed public folder is refused", async () => {
-  await expect(print("1", "{ publicDir: findAssets() }")).rejects.toThrow("does not give `publicDir` as a string");
-});
-
 it.each([
   ['{ base: "/todo/" }', "https://app.test/todo/", "/todo/"],
   ['{ base: "/todo/" }', "https://app.test/", "/"],
   ["{}", "https://app.test/lists/7", "/"],
   ['{ base: "./" }', "https://app.test/todo/", "./"],
-  ["{ base: findBase() }", "https://app.test/", "/"],
+  ['{ base: "" }', "https://app.test/todo/", "./"],
 ])("with the configuration %s, BASE_URL at %s is %s", async (config, url, expected) => {
   expect((await print("import.meta.env.BASE_URL", config, { url })).lines("tab")).toEqual([expected]);
-});
-
-it("the role must give BASE_URL if the base is computed, and the URL's folder may be a route", async () => {
-  const runWith = (env) => print("import.meta.env.BASE_URL", "{ base: findBase() }", { env, url: "https://app.test/lists/7" });
-  expect((await runWith({})).run.unknown).toContain("does not run: BASE_URL;");
-  expect((await runWith({ BASE_URL: "/" })).lines("tab")).toEqual(["/"]);
 });

@@ -1,4 +1,7 @@
-/** Finds what a page lacks because Vite's configuration does not run: a constant would throw a ReferenceError, and a variable be undefined. */
+/**
+ * Finds what a source lacks because Vite does not build it. A plugin's changes would be missing, a constant of `define` would throw a
+ * ReferenceError, and a variable of `define` would be undefined.
+ */
 
 import { basename, relative } from "node:path";
 import escapeRegExp from "escape-string-regexp";
@@ -6,6 +9,8 @@ import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { helpers } from "./script.ts";
 import type { ViteConfig } from "./vite-config.ts";
 
+/** The plugins whose work seedquake does itself, or that change nothing in a simulated page. */
+const unneededPlugin = /^(?:vite:react\b|@tailwindcss\/|(?:vite-tsconfig-paths|vite-plugin-checker|vite-plugin-wasm)$)/;
 /** What projects define only to imitate what a simulated page has already. */
 const provided = /^(?:global|process|process\.env|import\.meta\.vitest|.*\.env\.(?:NODE_ENV|MODE|PROD|DEV|SSR))$/;
 const envMember = /^(?:import\.meta|process)\.env\./;
@@ -13,6 +18,18 @@ const envMember = /^(?:import\.meta|process)\.env\./;
 const readOfProcessEnv = new RegExp(`(?<=${helpers}\\.env\\??\\.)\\w+|\\{[^{}]*\\}(?= = ${helpers}\\.env\\b(?![.?[]))`, "g");
 /** How a bundle reads `import.meta.env`. */
 const readsMetaEnv = /\.meta\("[^"]*"\)\??\.env\b/;
+const testTheBuild = "run `vite build --sourcemap` and name its output in `page`";
+
+function refuse({ file }: ViteConfig, problem: string): never {
+  throw new BundleError(`${relative(process.cwd(), file)} ${problem}`);
+}
+
+/** @throws BundleError if a plugin may change the page */
+export function checkPlugins(config: ViteConfig): void {
+  const plugin = config.plugins.find((name) => !unneededPlugin.test(name));
+  if (plugin !== undefined)
+    refuse(config, `has the plugin ${plugin}, which may change the page, and which seedquake does not run; ${testTheBuild}`);
+}
 
 /** The first of the names that `code` uses as a global variable. esbuild replaces only such uses, and not text or a local variable. */
 async function firstGlobalIn(code: string, names: readonly string[]): Promise<string | undefined> {
@@ -24,39 +41,26 @@ async function firstGlobalIn(code: string, names: readonly string[]): Promise<st
   return names.find((_, i) => replaced?.code.includes(markOf(i)) ?? true);
 }
 
-/**
- * `code`: the page's bundle, or the script of the worker in the file `worker`.
- * @throws BundleError if the code uses a constant of `define`, or files whose settings are computed
- */
-export async function checkNeeds(config: ViteConfig, code: string, worker?: string): Promise<void> {
-  const build = "run `vite build --sourcemap` and name its output in `page`";
-  const user = worker === undefined ? "the page" : `the worker ${basename(worker)}`;
-  const refuse = (what: string, advice: string): never => {
-    throw new BundleError(`${relative(process.cwd(), config.file)} ${what}, and seedquake does not run that file; ${advice}`);
-  };
-  if (config.publicDir === undefined)
-    refuse("does not give `publicDir` as a string", `${build}, or write the setting as a string`);
-  const computed = config.envDir === undefined ? "envDir" : config.envPrefixes === undefined ? "envPrefix" : undefined;
-  if (computed !== undefined && readsMetaEnv.test(code))
-    refuse(`computes the \`${computed}\` of the variables that ${user} reads`, `${build}, or write the setting as a string`);
+/** `code`: the page's bundle, or the script of the worker in the file `worker`. @throws BundleError if the code uses a constant of `define` */
+export async function checkConstants(config: ViteConfig, code: string, worker?: string): Promise<void> {
   // An assignment that reads the constant itself does not provide it.
   const isAssigned = (name: string): boolean => new RegExp(`\\.(${escapeRegExp(name)}) = (?!\\1\\b)`).test(code);
   const constants = config.defined.filter((one) => !provided.test(one) && !envMember.test(one));
   const candidates = constants.filter((one) => code.includes(one) && !isAssigned(one));
   const name = await firstGlobalIn(code, candidates);
   if (name === undefined) return;
-  const advice =
-    worker === undefined && !name.includes(".")
-      ? `${build}, or assign globalThis.${name} in a script that \`page\` lists first`
-      : build;
-  refuse(`defines ${name}, which ${user} uses`, advice);
+  const user = worker === undefined ? "the page" : `the worker ${basename(worker)}`;
+  const canAssign = worker === undefined && !name.includes(".");
+  const advice = testTheBuild + (canAssign ? `, or assign globalThis.${name} in a script that \`page\` lists first` : "");
+  refuse(config, `defines ${name}, which ${user} uses, and seedquake does not take values from \`define\`; ${advice}`);
 }
 
 /** The variables of `define` that `code` may read. Vite replaces `process.env.A` only in that form, but adds to the object `import.meta.env`. */
 export function definedVariablesIn({ defined }: ViteConfig, code: string): string[] {
   const ofProcess = (code.match(readOfProcessEnv) ?? []).flatMap((read) => read.match(/(?<=^|[{,]\s*)\w+/g) ?? []);
+  const hasMetaEnv = readsMetaEnv.test(code);
   const isRead = (key: string, name: string): boolean =>
-    key.startsWith("process.") ? ofProcess.includes(name) : mayReadFromMetaEnv(code, name);
+    key.startsWith("process.") ? ofProcess.includes(name) : hasMetaEnv && new RegExp(`\\b${escapeRegExp(name)}\\b`).test(code);
   const keys = defined.flatMap((key) => (key === "process.env.*" ? ofProcess.map((name) => `process.env.${name}`) : key));
   return keys.flatMap((key) => {
     const name = key.replace(envMember, "");
@@ -64,15 +68,8 @@ export function definedVariablesIn({ defined }: ViteConfig, code: string): strin
   });
 }
 
-export const mayReadFromMetaEnv = (code: string, name: string): boolean =>
-  readsMetaEnv.test(code) && new RegExp(`\\b${escapeRegExp(name)}\\b`).test(code);
-
-/**
- * The value of `BASE_URL` in a build. `served`: the path at which the site's files are. Undefined if only the configuration knows whether
- * that path is its base, or a route of the app.
- */
-export function baseUrlOf({ base }: ViteConfig, served: string): string | undefined {
-  if (base === undefined) return served === "/" ? served : undefined;
-  if (base === "" || base === "./") return "./";
-  return base === "/" ? base : served;
+/** The value of `BASE_URL` in a build, or undefined for the default. `served`: the path at which the site's files are. */
+export function baseVariableOf({ base }: ViteConfig, served: string): string | undefined {
+  if (base === "./") return base;
+  return base === "/" || served === "/" ? undefined : served;
 }

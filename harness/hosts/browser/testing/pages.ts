@@ -1,11 +1,14 @@
 /** Pages in files, bundled and hosted as a user's are, under the faults of an explicit plan. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runOnce, runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { prepareFile, writeFiles } from "../../nodejs/testing/project.ts";
+
+/** The copy that vitest uses. */
+const vite = join(import.meta.dirname, "../../../../node_modules/vite");
 
 export interface PageRun {
   /** The page's script. `process.env.HOSTNAME` is the name of its tab. It gets the operations if it calls `runNode`. */
@@ -37,6 +40,10 @@ export async function runPages({ page, role, server, files, faults = [], forMs =
     "test.yaml": JSON.stringify(keys),
     ...files,
   });
+  if (Object.keys(files ?? {}).some((name) => name.includes("vite.config."))) {
+    mkdirSync(join(folder, "node_modules"), { recursive: true });
+    symlinkSync(vite, join(folder, "node_modules/vite"), "junction");
+  }
   try {
     const prepared = await prepareFile(join(folder, "test.yaml"));
     const results = [];

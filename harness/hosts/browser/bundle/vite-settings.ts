@@ -1,0 +1,110 @@
+/**
+ * Asks a project's own Vite for its settings.
+ *
+ * Vite's configuration is a program: a setting may come from another file, a plugin or a condition, so its text does not tell the value.
+ * It runs in a process of its own, as at the start of `vite build`, and nothing is built. Some configurations clear a folder or generate
+ * code when they load, so Node.js denies that process the network, and all writes apart from Vite's temporary copy of the configuration.
+ *
+ * The values of `define` stay in that process. They may be secrets, or differ in each build, as a time does.
+ */
+
+import { execFile } from "node:child_process";
+import { dirname, join, relative } from "node:path";
+import { promisify } from "node:util";
+import { BundleError } from "../../nodejs/modules/bundle.ts";
+import type { Mode } from "./project.ts";
+
+export interface ViteSettings {
+  /** The configuration file, and the files of the project that it imports. */
+  readonly files: readonly string[];
+  readonly root: string;
+  /** Empty if there is no folder of public files. */
+  readonly publicDir: string;
+  /** The folder of the env files, or false if none are read. */
+  readonly envDir: string | false;
+  /** The beginnings of the names of those variables in env files that a page may see. */
+  readonly envPrefixes: readonly string[];
+  readonly base: string;
+  /** The entries of the build, as they are written. */
+  readonly inputs: readonly string[];
+  /** The keys of `define`. `"process.env": { A: 1 }` also has the key process.env.A, and process.env.* if its value is an expression. */
+  readonly defined: readonly string[];
+  /** `find` is a name, or with `flags` a regular expression. */
+  readonly aliases: readonly { readonly find: string; readonly flags?: string; readonly replacement: string }[];
+  /** The names of the project's plugins that can change a module or the HTML. */
+  readonly plugins: readonly string[];
+}
+
+export const defaultEnvPrefixes: readonly string[] = ["VITE_"];
+const timeLimitS = 60;
+
+/** Prints `ViteSettings`, or `{ problem }`, as its last line. It is text because its import must be resolved in the project. */
+const program = `
+const [configFile, mode] = process.argv.splice(1);
+const flatten = async (list) => (Array.isArray((list = await list)) ? (await Promise.all(list.map(flatten))).flat() : list || []);
+const hooks = ["resolveId", "load", "transform", "transformIndexHtml", "renderChunk"];
+
+function membersOf(value) {
+  try {
+    return Object.keys(typeof value === "string" ? JSON.parse(value) : value);
+  } catch {
+    return ["*"];
+  }
+}
+
+async function readSettings() {
+  const { resolveConfig } = await import("vite");
+  let given;
+  const observer = { name: "seedquake", config: (config) => void (given = config) };
+  const config = await resolveConfig({ configFile, mode, logLevel: "silent", plugins: [observer] }, "build", mode, mode);
+  const client = config.environments?.client ?? config;
+  const { input, plugins: ofBundler } = client.build.rollupOptions;
+  const listed = await flatten([given.plugins]);
+  const ofWorkers = typeof given.worker?.plugins === "function" ? given.worker.plugins() : given.worker?.plugins;
+  const plugins = await flatten([config.plugins.filter((one) => listed.includes(one)), ofBundler, ofWorkers]);
+  return {
+    files: config.configFileDependencies,
+    root: config.root,
+    publicDir: config.publicDir,
+    envDir: config.envDir,
+    envPrefixes: [config.envPrefix ?? ${JSON.stringify(defaultEnvPrefixes)}].flat(),
+    base: config.base,
+    inputs: [input, client.input].flatMap((one) => (typeof one === "string" ? one : Object.values(one ?? {}))),
+    defined: Object.entries({ ...config.define, ...client.define }).flatMap(([key, value]) => [
+      key,
+      ...(key.endsWith(".env") ? membersOf(value).map((member) => key + "." + member) : []),
+    ]),
+    aliases: config.resolve.alias
+      .filter(({ find }) => !String(find).includes("@vite\\\\/"))
+      .map(({ find, replacement }) => ({ find: find.source ?? find, flags: find.flags, replacement })),
+    plugins: plugins.filter((one) => hooks.some((hook) => one[hook])).map(({ name }) => name ?? "without a name"),
+  };
+}
+
+const describe = ({ code, permission, resource, message }) =>
+  code === "ERR_ACCESS_DENIED" && permission === "FileSystemWrite" ? "it may not change " + resource : String(message).split("\\n")[0];
+const result = await readSettings().catch((error) => ({ problem: describe(error) }));
+process.stdout.write("\\n" + JSON.stringify(result), () => process.exit());
+`;
+
+/** Where Vite may write its copy: beside the file, or in the nearest node_modules. */
+function temporaryPathsOf(file: string): string[] {
+  const paths = [`${file}.timestamp-*`];
+  for (let path = file; path !== dirname(path); path = dirname(path)) paths.push(join(dirname(path), "node_modules/.vite-temp*"));
+  return paths;
+}
+
+/** `file`: the real path of the configuration. @throws BundleError if Vite is not installed, or the configuration fails */
+export async function resolveViteSettings(file: string, mode: Mode): Promise<ViteSettings> {
+  const allowed = ["fs-read=*", "addons", "worker", "child-process", ...temporaryPathsOf(file).map((path) => `fs-write=${path}`)];
+  const args = ["--permission", ...allowed.map((one) => `--allow-${one}`), "--input-type=module", "--eval", program, file, mode];
+  // Under vitest, many configurations would give the settings of their tests.
+  const env = { ...process.env, NODE_ENV: mode, VITEST: undefined };
+  const options = { cwd: dirname(file), env, timeout: timeLimitS * 1_000, killSignal: "SIGKILL", maxBuffer: Infinity } as const;
+  const result = await promisify(execFile)(process.execPath, args, options)
+    .then(({ stdout }): ViteSettings | { problem: string } => JSON.parse(stdout.slice(stdout.lastIndexOf("\n"))))
+    .catch(({ killed }) => ({ problem: killed ? `it took more than ${timeLimitS} s` : "it ended its process" }));
+  if (!("problem" in result)) return result;
+  const advice = "install the project's packages, run `vite build --sourcemap`, and name its output in `page`";
+  throw new BundleError(`${relative(process.cwd(), file)}: Vite could not load this file: ${result.problem}; ${advice}`);
+}
