@@ -147,7 +147,10 @@ export class PageProcess extends NodeProcess {
     const missing = names.filter((name) => this.app.env[name] === undefined).join(", ");
     if (missing === "") return;
     const advice = "give each a value in the role's `env`, or run `vite build --sourcemap` and name its output in `page`";
-    endRun(this.app, `the page uses variables of Vite's \`define\`, whose values seedquake does not take: ${missing}; ${advice}`);
+    endRun(
+      this.app,
+      `the page uses variables from Vite's configuration, whose values seedquake does not take: ${missing}; ${advice}`,
+    );
   }
 
   /** An error here is not the page's. As a crash, it would make the tab load again and again. */

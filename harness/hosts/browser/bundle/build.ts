@@ -22,6 +22,7 @@ import type { NodeUse } from "../../nodejs/modules/node-use.ts";
 import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts";
 import { linkModules, urlsOfPage } from "./as-served.ts";
+import { hasOwnMap } from "./built-maps.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
 import type { HtmlPage } from "./html.ts";
@@ -139,7 +140,9 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   };
   const workers = await bundleWorkers(named, options.root, isChunk, bundleWorker, check);
   const urls = html === undefined || config !== undefined ? undefined : urlsOfPage(html, named, allModules, root);
-  if (urls === undefined && html?.configError !== undefined) throw html.configError;
+  // A browser can also load some sources as they are. If the configuration has failed, only a source map shows that the page is a build.
+  if (html?.configError !== undefined && html.starts.length > 0 && (urls === undefined || !hasOwnMap(allModules.keys())))
+    throw html.configError;
   // Below `rootBase`, the page's own folder is served as a part of the root.
   const served = options.site.served.filter((folder) => rootBase === undefined || folder !== dirname(html!.file));
   const folders = served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));

@@ -4,6 +4,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { orElse } from "../../../text/or-else.ts";
+import { isOfUser } from "../../nodejs/modules/bundle.ts";
+
+/** Whether one of these files has a map, and is not in a package. */
+export const hasOwnMap = (files: IteratorObject<string>): boolean =>
+  files.some((file) => isOfUser(file) && existsSync(`${file}.map`));
 
 /** `text` with the comment that leads esbuild to the map of `file`. */
 export function withMapComment(text: string, file: string): string {

@@ -39,7 +39,8 @@ function valueOfStyle(file: string, query: URLSearchParams): unknown {
 export class ModuleFiles {
   readonly plugin: Plugin = {
     name: "files",
-    setup: (build) => build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args)),
+    setup: (build) =>
+      build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args, build.initialOptions.tsconfig !== undefined)),
   };
   /** By the real path of each loaded module: the files whose URLs it makes. */
   readonly namedBy: Map<string, Link[]> = new Map();
@@ -62,7 +63,8 @@ export class ModuleFiles {
     return this.usesNode ? { facts: [...this.facts].sort() } : undefined;
   }
 
-  private async load({ path: file, suffix, pluginData }: OnLoadArgs): Promise<OnLoadResult> {
+  /** `hasTsconfig`: whether one tsconfig file applies to the whole bundle. */
+  private async load({ path: file, suffix, pluginData }: OnLoadArgs, hasTsconfig: boolean): Promise<OnLoadResult> {
     if (isOfUser(file)) reportPaths([file]);
     if (file === this.html?.file) {
       const contents = codeOfHtml(this.html, suffix);
@@ -88,8 +90,7 @@ export class ModuleFiles {
       if (contents !== undefined) return { contents };
       throw new BundleError(`${relative(process.cwd(), file)}: this cannot be bundled: it is not valid WebAssembly`);
     }
-    const loader = `${isTypeScript(file) ? "ts" : "js"}${/\.[jt]sx$/.test(file) ? "x" : ""}` as Loader;
-    const text = await withGlobs(this.readScript(file, suffix), { file, loader, root: this.root });
+    const { text, loader } = await this.compile(file, suffix, hasTsconfig);
     // A substitute need not have the exports that the page never uses.
     const isPartial = pluginData === substitute && moduleSyntax.test(text);
     if (isPartial) return { contents: `${text}\nexport * from "${emptyModule}";`, loader };
@@ -97,6 +98,23 @@ export class ModuleFiles {
     const isBare =
       isOfUser(file) && pluginData !== substitute && !/\.c[jt]s$/.test(file) && !/\b(?:exports?|module|require)\b/.test(text);
     return { contents: isBare ? `${text}\nexport {};` : text, loader };
+  }
+
+  /** esbuild ignores the tsconfig.json of a file that an alias has led to. So each file of a Vite project is compiled alone, as in Vite. */
+  private async compile(file: string, suffix: string, hasTsconfig: boolean): Promise<{ text: string; loader: Loader }> {
+    const loader = `${isTypeScript(file) ? "ts" : "js"}${/\.[jt]sx$/.test(file) ? "x" : ""}` as Loader;
+    const text = await withGlobs(this.readScript(file, suffix), { file, loader, root: this.root });
+    const needsOptions = loader !== "js" && !hasTsconfig && this.html?.config !== undefined;
+    const compilerOptions = needsOptions ? this.resolver.configOf(file)?.config.compilerOptions : undefined;
+    if (compilerOptions === undefined) return { text, loader };
+    const { transform } = await import("esbuild");
+    const tsconfigRaw = JSON.stringify({ compilerOptions });
+    const options = { loader, tsconfigRaw, jsx: "automatic", target: "node26", sourcemap: "inline", logLevel: "silent" } as const;
+    // The bundle reports a syntax error, with its place.
+    return transform(text, { ...options, sourcefile: basename(file) }).then(
+      ({ code }) => ({ text: code, loader: "js" }),
+      () => ({ text, loader }),
+    );
   }
 
   /** An expression that gives the URL of a file. */

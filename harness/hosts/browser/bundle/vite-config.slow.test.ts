@@ -78,7 +78,24 @@ it.each([
   expect((await print("", `{ resolve: { alias: ${aliases} } }`, { files })).lines("tab")).toEqual([expected]);
 });
 
+it.each(["@/store.ts", "/src/store.ts"])("the file %s keeps its tsconfig.json and its lines", async (name) => {
+  const files = {
+    "main.js": `import { Store } from "${name}"; console.log(Object.keys(new Store()).length); new Store().fail();`,
+    "src/store.ts": "type Id = string;\n\nexport class Store {\n  id?: Id;\n\n  fail() { throw new Error(); }\n}",
+    "tsconfig.json": '{ "compilerOptions": { "useDefineForClassFields": false } }',
+  };
+  const { lines, run } = await print("", '{ resolve: { alias: { "@": import.meta.dirname + "/src" } } }', { files });
+  expect(lines("tab")[0]).toBe("0");
+  expect(JSON.stringify(run.violation)).toContain("src/store.ts:6");
+});
+
+it("a variable of an env file need not be given if the configuration only copies it", async () => {
+  const config = '{}; import { loadEnv } from "vite"; process.env = { ...process.env, ...loadEnv("production", ".") }';
+  expect((await print("import.meta.env.VITE_A", config)).lines("tab")).toEqual(["a"]);
+});
+
 it.each([
+  '{ plugins: [{ name: "own", writeBundle: { handler() {} } }] }',
   '{ plugins: [false, Promise.resolve([{ name: "own", transform() {} }])] }',
   '{ plugins: [{ name: "own", transformIndexHtml() {} }] }',
   '{ build: { rollupOptions: { plugins: [{ name: "own", load() {} }] } } }',
@@ -92,21 +109,27 @@ it("a plugin of the development server does not count", async () => {
 });
 
 it.each([
-  ['{}; throw new Error("no API\\nsecret")', /could not load this file: no API; install/],
+  ['{}; throw new Error("no API\\nsecret")', /with the project's Vite: no API; run/],
+  ['{}; import { execSync } from "node:child_process"; execSync("echo")', /it may not start a program/],
   ["{}; process.exit(0)", /it ended its process/],
   ['{}; import { rmSync } from "node:fs"; rmSync("main.js")', /it may not change .*main\.js/],
 ])("a source is refused if its configuration fails, and a build is not: %s", async (config, message) => {
   await expect(print("1", config)).rejects.toThrow(message);
-  const runWith = (main) => {
-    const files = { "sub/index.html": html, "sub/main.js": main, "sub/a.css": "", "vite.config.js": `export default ${config};` };
-    return runPage({ page: "", role: { page: "./sub/index.html" }, files: { ...files, "main.js": "" } });
+  const files = {
+    "sub/index.html": html,
+    "sub/main.js": "console.log(1);",
+    "main.js": "",
+    "vite.config.js": `export default ${config};`,
   };
-  await expect(runWith('import "./a.css";')).rejects.toThrow(message);
-  expect((await runWith("console.log(1);")).lines("tab")).toEqual(["1"]);
+  const runWith = (more) => runPage({ page: "", role: { page: "./sub/index.html" }, files: { ...files, ...more } });
+  await expect(runWith({})).rejects.toThrow(message);
+  const map = JSON.stringify({ version: 3, sources: ["../main.js"], mappings: "AAAA" });
+  expect((await runWith({ "sub/main.js.map": map })).lines("tab")).toEqual(["1"]);
 });
 
 it.each([
   ['{ define: { "import.meta.env.RELEASE": "1", "import.meta.env.UNUSED": "1" } }', "import.meta.env.RELEASE", "RELEASE"],
+  ['{}; process.env.VITE_A = "own"', "import.meta.env.VITE_A", "VITE_A"],
   ['{ define: { "process.env.RELEASE": "1" } }', "process.env.RELEASE", "RELEASE"],
   ['{ plugins: [{ config: () => ({ define: { "process.env.RELEASE": "1" } }) }] }', "process.env.RELEASE", "RELEASE"],
   ['{ define: { "process.env": "window.settings" } }', "process.env.NODE_ENV && process.env.RELEASE", "RELEASE"],

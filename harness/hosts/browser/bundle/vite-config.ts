@@ -15,7 +15,7 @@ export interface ViteConfig extends ViteSettings {
 export interface FoundConfig {
   /** Set if Vite builds the page. */
   readonly config?: ViteConfig;
-  /** Why a configuration above the page could not be loaded. That matters only if the page turns out to be a source. */
+  /** Why a configuration above the page could not be loaded. That does not matter if the page turns out to be a build. */
   readonly configError?: BundleError;
 }
 

@@ -10,7 +10,8 @@ import { helpers } from "./script.ts";
 import type { ViteConfig } from "./vite-config.ts";
 
 /** The plugins whose work seedquake does itself, or that change nothing in a simulated page. */
-const unneededPlugin = /^(?:vite:react\b|@tailwindcss\/|(?:vite-tsconfig-paths|vite-plugin-checker|vite-plugin-wasm)$)/;
+const unneededPlugin =
+  /^(?:vite:react[-:](?:refresh|virtual-preamble)|@tailwindcss\/|(?:vite-tsconfig-paths|vite-plugin-checker|vite-plugin-wasm)$)/;
 /** What projects define only to imitate what a simulated page has already. */
 const provided = /^(?:global|process|process\.env|import\.meta\.vitest|.*\.env\.(?:NODE_ENV|MODE|PROD|DEV|SSR))$/;
 const envMember = /^(?:import\.meta|process)\.env\./;

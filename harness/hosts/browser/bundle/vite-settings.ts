@@ -3,7 +3,8 @@
  *
  * Vite's configuration is a program: a setting may come from another file, a plugin or a condition, so its text does not tell the value.
  * It runs in a process of its own, as at the start of `vite build`, and nothing is built. Some configurations clear a folder or generate
- * code when they load, so Node.js denies that process the network, and all writes apart from Vite's temporary copy of the configuration.
+ * code when they load, so Node.js denies that process the network, other programs, and all writes apart from Vite's temporary copy of the
+ * configuration.
  *
  * The values of `define` stay in that process. They may be secrets, or differ in each build, as a time does.
  */
@@ -27,11 +28,14 @@ export interface ViteSettings {
   readonly base: string;
   /** The entries of the build, as they are written. */
   readonly inputs: readonly string[];
-  /** The keys of `define`. `"process.env": { A: 1 }` also has the key process.env.A, and process.env.* if its value is an expression. */
+  /**
+   * The keys of `define`. `"process.env": { A: 1 }` also has the key process.env.A, and process.env.* if its value is an expression.
+   * A variable that the configuration sets in another way has a key such as import.meta.env.VITE_A.
+   */
   readonly defined: readonly string[];
   /** `find` is a name, or with `flags` a regular expression. */
   readonly aliases: readonly { readonly find: string; readonly flags?: string; readonly replacement: string }[];
-  /** The names of the project's plugins that can change a module or the HTML. */
+  /** The names of the project's plugins that take part in the build, and do more than change settings. */
   readonly plugins: readonly string[];
 }
 
@@ -42,7 +46,8 @@ const timeLimitS = 60;
 const program = `
 const [configFile, mode] = process.argv.splice(1);
 const flatten = async (list) => (Array.isArray((list = await list)) ? (await Promise.all(list.map(flatten))).flat() : list || []);
-const hooks = ["resolveId", "load", "transform", "transformIndexHtml", "renderChunk"];
+const outsideBuild = /^(?:apply$|api$|config|options$|hotUpdate$|handleHotUpdate$|watchChange$)/;
+const isBuildHook = ([key, value]) => typeof (value?.handler ?? value) === "function" && !outsideBuild.test(key);
 
 function membersOf(value) {
   try {
@@ -52,8 +57,20 @@ function membersOf(value) {
   }
 }
 
+// Vite starts esbuild before version 8, and a program that lists the drives of Windows. Both must be running before programs are denied.
+async function importVite() {
+  const vite = await import("vite");
+  if (vite.rolldownVersion === undefined) await vite.transformWithEsbuild("", "a.js", { tsconfigRaw: "{}" });
+  if (process.platform === "win32")
+    await (await vite.resolveConfig({ configFile: false, envFile: false, logLevel: "silent" }, "build")).createResolver()(configFile);
+  if (process.permission.drop === undefined) throw new Error("that needs Node.js 26.3 or later");
+  process.permission.drop("child");
+  return vite;
+}
+
 async function readSettings() {
-  const { resolveConfig } = await import("vite");
+  const { loadEnv, resolveConfig } = await importVite();
+  const ownEnv = { ...process.env };
   let given;
   const observer = { name: "seedquake", config: (config) => void (given = config) };
   const config = await resolveConfig({ configFile, mode, logLevel: "silent", plugins: [observer] }, "build", mode, mode);
@@ -62,27 +79,36 @@ async function readSettings() {
   const listed = await flatten([given.plugins]);
   const ofWorkers = typeof given.worker?.plugins === "function" ? given.worker.plugins() : given.worker?.plugins;
   const plugins = await flatten([config.plugins.filter((one) => listed.includes(one)), ofBundler, ofWorkers]);
+  const envPrefixes = [config.envPrefix ?? ${JSON.stringify(defaultEnvPrefixes)}].flat();
+  process.env = ownEnv;
+  const plainEnv = config.envDir === false ? ownEnv : loadEnv(config.mode, config.envDir, envPrefixes);
+  const variables = Object.keys(config.env).filter((name) => name !== "BASE_URL" && config.env[name] !== plainEnv[name]);
+  const define = { ...config.define, ...client.define };
+  for (const name of variables) define["import.meta.env." + name] = true;
   return {
     files: config.configFileDependencies,
     root: config.root,
     publicDir: config.publicDir,
     envDir: config.envDir,
-    envPrefixes: [config.envPrefix ?? ${JSON.stringify(defaultEnvPrefixes)}].flat(),
+    envPrefixes,
     base: config.base,
     inputs: [input, client.input].flatMap((one) => (typeof one === "string" ? one : Object.values(one ?? {}))),
-    defined: Object.entries({ ...config.define, ...client.define }).flatMap(([key, value]) => [
+    defined: Object.entries(define).flatMap(([key, value]) => [
       key,
       ...(key.endsWith(".env") ? membersOf(value).map((member) => key + "." + member) : []),
     ]),
     aliases: config.resolve.alias
       .filter(({ find }) => !String(find).includes("@vite\\\\/"))
       .map(({ find, replacement }) => ({ find: find.source ?? find, flags: find.flags, replacement })),
-    plugins: plugins.filter((one) => hooks.some((hook) => one[hook])).map(({ name }) => name ?? "without a name"),
+    plugins: plugins.filter((one) => Object.entries(one).some(isBuildHook)).map(({ name }) => name ?? "without a name"),
   };
 }
 
-const describe = ({ code, permission, resource, message }) =>
-  code === "ERR_ACCESS_DENIED" && permission === "FileSystemWrite" ? "it may not change " + resource : String(message).split("\\n")[0];
+function describe(error) {
+  if (error?.permission === "FileSystemWrite") return "it may not change " + error.resource;
+  if (error?.permission === "ChildProcess") return "it may not start a program";
+  return String(error?.message ?? error).split("\\n")[0];
+}
 const result = await readSettings().catch((error) => ({ problem: describe(error) }));
 process.stdout.write("\\n" + JSON.stringify(result), () => process.exit());
 `;
@@ -105,6 +131,8 @@ export async function resolveViteSettings(file: string, mode: Mode): Promise<Vit
     .then(({ stdout }): ViteSettings | { problem: string } => JSON.parse(stdout.slice(stdout.lastIndexOf("\n"))))
     .catch(({ killed }) => ({ problem: killed ? `it took more than ${timeLimitS} s` : "it ended its process" }));
   if (!("problem" in result)) return result;
-  const advice = "install the project's packages, run `vite build --sourcemap`, and name its output in `page`";
-  throw new BundleError(`${relative(process.cwd(), file)}: Vite could not load this file: ${result.problem}; ${advice}`);
+  const advice = "run `vite build --sourcemap` and name its output in `page`";
+  throw new BundleError(
+    `${relative(process.cwd(), file)}: seedquake could not load this file with the project's Vite: ${result.problem}; ${advice}`,
+  );
 }
