@@ -72,7 +72,7 @@ function buildOptions(entry: string, { from, mode, isWorker, html, globals }: Sc
     format: "esm",
     platform: "browser",
     target: "node26",
-    conditions: ["module", mode],
+    conditions: ["module", mode, ...(html?.config?.conditions ?? [])],
     // A TypeScript file is preferred to what an earlier build has left beside it.
     resolveExtensions: [...(isTypeScript(main) ? [...typeScript, ...javaScript] : [...javaScript, ...typeScript]), ".json"],
     jsx: "automatic",
@@ -81,6 +81,8 @@ function buildOptions(entry: string, { from, mode, isWorker, html, globals }: Sc
       "process.env.NODE_ENV": `${helpers}.env.NODE_ENV`,
       "process.env": `${helpers}.env`,
       "import.meta.glob": globFunction,
+      // Unlike webpack, Vite does not provide this variable, and neither does a browser. The page may set it.
+      ...(html !== undefined && html.config?.defined.includes("global") !== true && { global: "globalThis.global" }),
       ...Object.fromEntries((isWorker ? workerHandlers : pageHandlers).map((name) => [name, `globalThis.${name}`])),
       ...Object.fromEntries(
         liveGlobalsOf(globals, isWorker ? undefined : html?.document).map((name) => [name, liveGlobal + name]),

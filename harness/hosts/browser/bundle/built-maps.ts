@@ -7,8 +7,10 @@ import { orElse } from "../../../text/or-else.ts";
 import { isOfUser } from "../../nodejs/modules/bundle.ts";
 
 /** Whether one of these files has a map, and is not in a package. */
-export const hasOwnMap = (files: IteratorObject<string>): boolean =>
-  files.some((file) => isOfUser(file) && existsSync(`${file}.map`));
+export function hasOwnMap(files: IteratorObject<string>): boolean {
+  const namesMap = (file: string): boolean => orElse(() => readFileSync(file, "utf8"), "").includes("sourceMappingURL=");
+  return files.some((file) => isOfUser(file) && (existsSync(`${file}.map`) || namesMap(file)));
+}
 
 /** `text` with the comment that leads esbuild to the map of `file`. */
 export function withMapComment(text: string, file: string): string {

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, relative } from "node:path";
 import type { Loader, OnLoadArgs, OnLoadResult, Plugin } from "esbuild";
+import { parseTsconfig, type TsConfigJson } from "get-tsconfig";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser } from "../../nodejs/modules/bundle.ts";
 import { factNamesIn, type NodeUse } from "../../nodejs/modules/node-use.ts";
@@ -18,6 +19,7 @@ import { codeOfHtml, type HtmlPage } from "./html.ts";
 import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
 import { isScript } from "./urls.ts";
+import { compileAsVite, type ModuleText } from "./vite-compile.ts";
 import { filesNamedIn, findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
@@ -39,8 +41,11 @@ function valueOfStyle(file: string, query: URLSearchParams): unknown {
 export class ModuleFiles {
   readonly plugin: Plugin = {
     name: "files",
-    setup: (build) =>
-      build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args, build.initialOptions.tsconfig !== undefined)),
+    setup: (build) => {
+      const { tsconfig } = build.initialOptions;
+      this.tsconfig = tsconfig === undefined ? undefined : parseTsconfig(tsconfig);
+      build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args));
+    },
   };
   /** By the real path of each loaded module: the files whose URLs it makes. */
   readonly namedBy: Map<string, Link[]> = new Map();
@@ -50,6 +55,8 @@ export class ModuleFiles {
   private readonly resolver = new Resolver();
   private readonly facts = new Set<string>();
   private usesNode = false;
+  /** Set if one tsconfig file applies to the whole bundle. */
+  private tsconfig: TsConfigJson | undefined;
 
   /** `root`: the real path of the project's folder. `named` gets the scripts that the files name. */
   constructor(root: string, named: NamedScripts, html?: HtmlPage) {
@@ -63,8 +70,7 @@ export class ModuleFiles {
     return this.usesNode ? { facts: [...this.facts].sort() } : undefined;
   }
 
-  /** `hasTsconfig`: whether one tsconfig file applies to the whole bundle. */
-  private async load({ path: file, suffix, pluginData }: OnLoadArgs, hasTsconfig: boolean): Promise<OnLoadResult> {
+  private async load({ path: file, suffix, pluginData }: OnLoadArgs): Promise<OnLoadResult> {
     if (isOfUser(file)) reportPaths([file]);
     if (file === this.html?.file) {
       const contents = codeOfHtml(this.html, suffix);
@@ -90,7 +96,7 @@ export class ModuleFiles {
       if (contents !== undefined) return { contents };
       throw new BundleError(`${relative(process.cwd(), file)}: this cannot be bundled: it is not valid WebAssembly`);
     }
-    const { text, loader } = await this.compile(file, suffix, hasTsconfig);
+    const { text, loader } = await this.compile(file, suffix);
     // A substitute need not have the exports that the page never uses.
     const isPartial = pluginData === substitute && moduleSyntax.test(text);
     if (isPartial) return { contents: `${text}\nexport * from "${emptyModule}";`, loader };
@@ -100,21 +106,12 @@ export class ModuleFiles {
     return { contents: isBare ? `${text}\nexport {};` : text, loader };
   }
 
-  /** esbuild ignores the tsconfig.json of a file that an alias has led to. So each file of a Vite project is compiled alone, as in Vite. */
-  private async compile(file: string, suffix: string, hasTsconfig: boolean): Promise<{ text: string; loader: Loader }> {
+  private async compile(file: string, suffix: string): Promise<ModuleText> {
     const loader = `${isTypeScript(file) ? "ts" : "js"}${/\.[jt]sx$/.test(file) ? "x" : ""}` as Loader;
     const text = await withGlobs(this.readScript(file, suffix), { file, loader, root: this.root });
-    const needsOptions = loader !== "js" && !hasTsconfig && this.html?.config !== undefined;
-    const compilerOptions = needsOptions ? this.resolver.configOf(file)?.config.compilerOptions : undefined;
-    if (compilerOptions === undefined) return { text, loader };
-    const { transform } = await import("esbuild");
-    const tsconfigRaw = JSON.stringify({ compilerOptions });
-    const options = { loader, tsconfigRaw, jsx: "automatic", target: "node26", sourcemap: "inline", logLevel: "silent" } as const;
-    // The bundle reports a syntax error, with its place.
-    return transform(text, { ...options, sourcefile: basename(file) }).then(
-      ({ code }) => ({ text: code, loader: "js" }),
-      () => ({ text, loader }),
-    );
+    const compiler = this.html?.config?.compiler;
+    if (loader === "js" || compiler === undefined) return { text, loader };
+    return compileAsVite({ text, loader }, file, this.tsconfig ?? this.resolver.configOf(file)?.config, compiler);
   }
 
   /** An expression that gives the URL of a file. */

@@ -93,11 +93,14 @@ class Imports {
     if (ownModules.has(name)) return { path: ownModules.get(name)! };
     const byName = await this.substituteFor(name, importer);
     if (byName !== undefined) return byName;
-    const target = withAlias(name, this.options.html?.config?.aliases ?? []);
-    const { path, suffix, sideEffects, errors, external } = await this.ask(target, resolveDir, kind);
+    const { aliases = [], dedupe = [], root = resolveDir } = this.options.html?.config ?? {};
+    const target = withAlias(name, aliases);
+    const own = await this.ask(target, resolveDir, kind);
+    const ofRoot = dedupe.some((one) => `${target}/`.startsWith(`${one}/`)) ? await this.ask(target, root, kind) : own;
+    const { path, suffix, sideEffects, errors, external } = ofRoot.errors.length === 0 ? ofRoot : own;
     if (errors.length === 0 && !external) {
       const other = (await this.substituteFor(path, importer)) ?? this.versionForBrowsers(path);
-      return other ?? (target === name ? undefined : { path, suffix, sideEffects });
+      return other ?? (target === name && path === own.path ? undefined : { path, suffix, sideEffects });
     }
     // As in Vite, "/" is the project's folder, and also the folder of its public files.
     const { top, served } = this.options.site;

@@ -89,6 +89,60 @@ it.each(["@/store.ts", "/src/store.ts"])("the file %s keeps its tsconfig.json an
   expect(JSON.stringify(run.violation)).toContain("src/store.ts:6");
 });
 
+it.each([
+  [undefined, "1"],
+  ["{}", "0"],
+  ['{ "compilerOptions": { "target": "es2022" } }', "1"],
+])("with the tsconfig.json %s, an object has %s declared fields, as in Vite", async (tsconfig, expected) => {
+  const files = {
+    "main.js": 'import "./a.ts";',
+    "a.ts": "console.log(Object.keys(new (class { id?: string })()).length);",
+    ...(tsconfig && { "tsconfig.json": tsconfig }),
+  };
+  expect((await print("", "{}", { files })).lines("tab")).toEqual([expected]);
+});
+
+it.each([
+  ['{ jsx: { runtime: "automatic", importSource: "view" } }', "automatic"],
+  [`{ jsx: { runtime: "classic", pragma: "h" }, jsxInject: 'import { h } from "view/jsx-runtime"' }`, "classic"],
+])("the JSX options %s override those of tsconfig.json", async (oxc, expected) => {
+  const files = {
+    "main.js": 'import "./a.tsx";',
+    "a.tsx": "console.log(<p />);",
+    "tsconfig.json": '{ "compilerOptions": { "jsx": "react" } }',
+    "node_modules/view/jsx-runtime.js": 'export const jsx = () => "automatic", h = () => "classic";',
+  };
+  expect((await print("", `{ oxc: ${oxc} }`, { files })).lines("tab")).toEqual([expected]);
+});
+
+it.each([
+  ["{}", "typeof global", "undefined"],
+  ["{}", "(window.global = window, global === window)", "true"],
+  ['{ define: { global: "globalThis" } }', "global === window", "true"],
+])("with the configuration %s, %s is %s", async (config, expression, expected) => {
+  expect((await print(expression, config)).lines("tab")).toEqual([expected]);
+});
+
+it.each([
+  ["{}", "nested"],
+  ['{ dedupe: ["store"] }', "top"],
+  ['{ dedupe: ["store"], conditions: ["source"] }', "source"],
+])("with the options %s for imports, a package gets the %s copy of another", async (options, expected) => {
+  const files = {
+    "main.js": 'import value from "view"; console.log(value);',
+    "node_modules/view/index.js": 'export { default } from "store";',
+    "node_modules/view/node_modules/store/index.js": 'export default "nested";',
+    "node_modules/store/package.json": '{ "exports": { "source": "./source.js", "default": "./index.js" } }',
+    "node_modules/store/index.js": 'export default "top";',
+    "node_modules/store/source.js": 'export default "source";',
+  };
+  expect((await print("", `{ resolve: ${options} }`, { files })).lines("tab")).toEqual([expected]);
+});
+
+it("an alias that is a function is refused", async () => {
+  await expect(print("1", '{ resolve: { alias: [{ find: "a", replacement: () => "b" }] } }')).rejects.toThrow("the plugin alias");
+});
+
 it("a variable of an env file need not be given if the configuration only copies it", async () => {
   const config = '{}; import { loadEnv } from "vite"; process.env = { ...process.env, ...loadEnv("production", ".") }';
   expect((await print("import.meta.env.VITE_A", config)).lines("tab")).toEqual(["a"]);

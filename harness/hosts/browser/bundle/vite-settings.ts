@@ -4,7 +4,7 @@
  * Vite's configuration is a program: a setting may come from another file, a plugin or a condition, so its text does not tell the value.
  * It runs in a process of its own, as at the start of `vite build`, and nothing is built. Some configurations clear a folder or generate
  * code when they load, so Node.js denies that process the network, other programs, and all writes apart from Vite's temporary copy of the
- * configuration.
+ * configuration. That does not confine native code, such as an add-on or the esbuild that Vite has started.
  *
  * The values of `define` stay in that process. They may be secrets, or differ in each build, as a time does.
  */
@@ -35,6 +35,19 @@ export interface ViteSettings {
   readonly defined: readonly string[];
   /** `find` is a name, or with `flags` a regular expression. */
   readonly aliases: readonly { readonly find: string; readonly flags?: string; readonly replacement: string }[];
+  /** The packages that are always taken from the root, so that a page has only one copy of each. */
+  readonly dedupe: readonly string[];
+  /** Conditions of the `exports` of packages. */
+  readonly conditions: readonly string[];
+  /** What Vite assumes if a tsconfig.json does not say otherwise, and what it sets in any case. */
+  readonly compiler: {
+    /** The value of `useDefineForClassFields` for a file without a tsconfig.json. */
+    readonly definesFields: boolean;
+    /** Options of a tsconfig.json. */
+    readonly overrides: object;
+    /** Code that is added to each file with JSX. */
+    readonly jsxInject?: string;
+  };
   /** The names of the project's plugins that take part in the build, and do more than change settings. */
   readonly plugins: readonly string[];
 }
@@ -68,6 +81,19 @@ async function importVite() {
   return vite;
 }
 
+// Vite compiles with Oxc from version 8 on.
+function compilerOf({ oxc, esbuild }) {
+  const { jsx, jsxImportSource, jsxFactory, jsxFragment, jsxInject, tsconfigRaw } = oxc || esbuild || {};
+  const overrides = {
+    ...tsconfigRaw?.compilerOptions,
+    jsx: { automatic: "react-jsx", transform: "react", classic: "react" }[jsx?.runtime ?? jsx],
+    jsxImportSource: jsx?.importSource ?? jsxImportSource,
+    jsxFactory: jsx?.pragma ?? jsxFactory,
+    jsxFragmentFactory: jsx?.pragmaFrag ?? jsxFragment,
+  };
+  return { definesFields: Boolean(oxc), overrides, jsxInject };
+}
+
 async function readSettings() {
   const { loadEnv, resolveConfig } = await importVite();
   const ownEnv = { ...process.env };
@@ -79,6 +105,9 @@ async function readSettings() {
   const listed = await flatten([given.plugins]);
   const ofWorkers = typeof given.worker?.plugins === "function" ? given.worker.plugins() : given.worker?.plugins;
   const plugins = await flatten([config.plugins.filter((one) => listed.includes(one)), ofBundler, ofWorkers]);
+  // Vite's plugin for aliases also accepts functions.
+  if (config.resolve.alias.some(({ replacement, customResolver }) => customResolver || typeof replacement !== "string"))
+    plugins.push({ name: "alias", resolveId() {} });
   const envPrefixes = [config.envPrefix ?? ${JSON.stringify(defaultEnvPrefixes)}].flat();
   process.env = ownEnv;
   const plainEnv = config.envDir === false ? ownEnv : loadEnv(config.mode, config.envDir, envPrefixes);
@@ -100,6 +129,9 @@ async function readSettings() {
     aliases: config.resolve.alias
       .filter(({ find }) => !String(find).includes("@vite\\\\/"))
       .map(({ find, replacement }) => ({ find: find.source ?? find, flags: find.flags, replacement })),
+    dedupe: client.resolve.dedupe ?? [],
+    conditions: (client.resolve.conditions ?? []).filter((one) => one !== "development|production"),
+    compiler: compilerOf(config),
     plugins: plugins.filter((one) => Object.entries(one).some(isBuildHook)).map(({ name }) => name ?? "without a name"),
   };
 }
