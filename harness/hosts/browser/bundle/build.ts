@@ -28,7 +28,7 @@ import { globFunction } from "./glob.ts";
 import type { HtmlPage } from "./html.ts";
 import { type ImportOptions, missingNamespace, resolving, unresolved } from "./imports.ts";
 import { liveGlobal, liveGlobalsOf } from "./live-globals.ts";
-import { type EnvRules, type Mode, referencedConfigOf } from "./project.ts";
+import { type EnvRules, type Mode, Tsconfigs } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfScript } from "./site.ts";
 import { urlPathOf } from "./urls.ts";
@@ -60,7 +60,7 @@ const [javaScript, typeScript] = [
 
 function buildOptions(entry: string, { from, mode, isWorker, html, globals }: ScriptOptions) {
   const main = (isWorker ? undefined : html?.main) ?? entry;
-  const tsconfig = isPath(main) ? referencedConfigOf(main) : undefined;
+  const tsconfig = isPath(main) ? new Tsconfigs().referencedFor(main)?.path : undefined;
   return {
     ...(tsconfig !== undefined && { tsconfig }),
     entryPoints: [entry],
@@ -82,7 +82,7 @@ function buildOptions(entry: string, { from, mode, isWorker, html, globals }: Sc
       "process.env": `${helpers}.env`,
       "import.meta.glob": globFunction,
       // Unlike webpack, Vite does not provide this variable, and neither does a browser. The page may set it.
-      ...(html !== undefined && html.config?.defined.includes("global") !== true && { global: "globalThis.global" }),
+      ...(html !== undefined && html.config?.defined.includes("global") !== true && { global: `${helpers}.global` }),
       ...Object.fromEntries((isWorker ? workerHandlers : pageHandlers).map((name) => [name, `globalThis.${name}`])),
       ...Object.fromEntries(
         liveGlobalsOf(globals, isWorker ? undefined : html?.document).map((name) => [name, liveGlobal + name]),
@@ -177,7 +177,7 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
     ...buildOptions(entry, options),
     plugins: [resolving(options), files.plugin],
   }).catch((error: unknown) => {
-    throw explained(error, entry, from);
+    throw explained(error, entry, from, files);
   });
   const first = Object.values(metafile.outputs).find(({ entryPoint }) => entryPoint !== undefined)!.entryPoint!;
   checkImports(metafile, first, from);
@@ -234,14 +234,15 @@ function cachedScript(key: unknown, inputs: Parameters<typeof toScript>): Script
 const shown = (file: string, from: string): string => relative(process.cwd(), resolve(from, file)).replaceAll("\\", "/");
 
 /** The error to throw for a build that has failed. */
-function explained(error: unknown, entry: string, from: string): unknown {
+function explained(error: unknown, entry: string, from: string, files: ModuleFiles): unknown {
   const [first]: readonly Message[] = (error as Partial<BuildFailure>).errors ?? [];
   if (first === undefined) return error;
   const { location, text, detail } = first;
   if (detail instanceof Error) return detail;
   if (location === null && text.startsWith("Could not resolve"))
     return new MissingEntry(`${entry}: there is no such file or package`);
-  const place = location === null ? entry : `${shown(location.file, from)}:${location.line}:${location.column + 1}`;
+  const place =
+    location === null ? entry : `${shown(location.file, from)}:${files.positionOf(resolve(from, location.file), location)}`;
   return new BundleError(`${place}: this cannot be bundled: ${text.charAt(0).toLowerCase()}${text.slice(1)}`);
 }
 

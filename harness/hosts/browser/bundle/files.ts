@@ -2,8 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { basename, dirname, relative } from "node:path";
-import type { Loader, OnLoadArgs, OnLoadResult, Plugin } from "esbuild";
-import { parseTsconfig, type TsConfigJson } from "get-tsconfig";
+import type { Loader, Location, OnLoadArgs, OnLoadResult, Plugin } from "esbuild";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser } from "../../nodejs/modules/bundle.ts";
 import { factNamesIn, type NodeUse } from "../../nodejs/modules/node-use.ts";
@@ -19,7 +18,7 @@ import { codeOfHtml, type HtmlPage } from "./html.ts";
 import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
 import { isScript } from "./urls.ts";
-import { compileAsVite, type ModuleText } from "./vite-compile.ts";
+import { type ModuleText, ViteCompiler } from "./vite-compile.ts";
 import { filesNamedIn, findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
@@ -41,11 +40,7 @@ function valueOfStyle(file: string, query: URLSearchParams): unknown {
 export class ModuleFiles {
   readonly plugin: Plugin = {
     name: "files",
-    setup: (build) => {
-      const { tsconfig } = build.initialOptions;
-      this.tsconfig = tsconfig === undefined ? undefined : parseTsconfig(tsconfig);
-      build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args));
-    },
+    setup: (build) => build.onLoad({ filter: /^/, namespace: "file" }, (args) => this.load(args)),
   };
   /** By the real path of each loaded module: the files whose URLs it makes. */
   readonly namedBy: Map<string, Link[]> = new Map();
@@ -53,14 +48,14 @@ export class ModuleFiles {
   private readonly named: NamedScripts;
   private readonly html: HtmlPage | undefined;
   private readonly resolver = new Resolver();
+  private readonly compiler: ViteCompiler | undefined;
   private readonly facts = new Set<string>();
   private usesNode = false;
-  /** Set if one tsconfig file applies to the whole bundle. */
-  private tsconfig: TsConfigJson | undefined;
 
   /** `root`: the real path of the project's folder. `named` gets the scripts that the files name. */
   constructor(root: string, named: NamedScripts, html?: HtmlPage) {
     this.html = html;
+    this.compiler = html && new ViteCompiler(html.config?.compiler);
     this.named = named;
     this.root = root;
   }
@@ -68,6 +63,12 @@ export class ModuleFiles {
   /** Of the files that have been loaded. */
   get nodeUse(): NodeUse | undefined {
     return this.usesNode ? { facts: [...this.facts].sort() } : undefined;
+  }
+
+  /** The line and column in `file` of a place that esbuild has reported. */
+  positionOf(file: string, location: Location): string {
+    const { line, column } = this.compiler?.originOf(file, location) ?? location;
+    return `${line}:${column + 1}`;
   }
 
   private async load({ path: file, suffix, pluginData }: OnLoadArgs): Promise<OnLoadResult> {
@@ -109,9 +110,7 @@ export class ModuleFiles {
   private async compile(file: string, suffix: string): Promise<ModuleText> {
     const loader = `${isTypeScript(file) ? "ts" : "js"}${/\.[jt]sx$/.test(file) ? "x" : ""}` as Loader;
     const text = await withGlobs(this.readScript(file, suffix), { file, loader, root: this.root });
-    const compiler = this.html?.config?.compiler;
-    if (loader === "js" || compiler === undefined) return { text, loader };
-    return compileAsVite({ text, loader }, file, this.tsconfig ?? this.resolver.configOf(file)?.config, compiler);
+    return this.compiler?.compile(file, { text, loader }) ?? { text, loader };
   }
 
   /** An expression that gives the URL of a file. */

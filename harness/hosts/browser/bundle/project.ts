@@ -2,10 +2,11 @@
 
 import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { createFilesMatcher, getTsconfig, parseTsconfig } from "get-tsconfig";
+import { createFilesMatcher, parseTsconfig, type TsConfigResult } from "get-tsconfig";
 import { orElse } from "../../../text/or-else.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { reportPaths } from "../../common/inputs.ts";
+import { Resolver } from "../../nodejs/modules/resolve.ts";
 
 export type Mode = "production" | "development";
 
@@ -20,18 +21,33 @@ export interface EnvRules {
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
-/**
- * Vite's templates have a tsconfig.json that only refers to others, which esbuild does not follow. Returns the path of the one that includes
- * `file`, or undefined if there is no such reference.
- */
-export function referencedConfigOf(file: string): string | undefined {
-  const nearest = orElse(() => getTsconfig(dirname(file)), null);
-  for (const reference of nearest?.config.references ?? []) {
-    const named = resolve(dirname(nearest!.path), reference.path);
-    const path = isFile(named) ? named : join(named, "tsconfig.json");
-    if (orElse(() => createFilesMatcher({ path, config: parseTsconfig(path) })(file), undefined) !== undefined) return path;
+/** Finds the tsconfig files of modules, and reads each only once. */
+export class Tsconfigs {
+  private readonly resolver = new Resolver();
+  /** By the path of a referenced file: whether it includes a module. */
+  private readonly references = new Map<string, (file: string) => TsConfigResult | undefined>();
+
+  /** As in Vite: the referenced one that includes `file`, or else the nearest one. */
+  of(file: string): TsConfigResult | undefined {
+    return this.referencedFor(file) ?? this.resolver.configOf(file);
   }
-  return undefined;
+
+  /** Vite's templates have a tsconfig.json that only refers to others, which esbuild does not follow. Returns the one that includes `file`. */
+  referencedFor(file: string): TsConfigResult | undefined {
+    const nearest = this.resolver.configOf(file);
+    for (const reference of nearest?.config.references ?? []) {
+      const named = resolve(dirname(nearest!.path), reference.path);
+      const found = this.references.getOrInsertComputed(isFile(named) ? named : join(named, "tsconfig.json"), matcherOf)(file);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+}
+
+function matcherOf(path: string): (file: string) => TsConfigResult | undefined {
+  const tsconfig = orElse(() => ({ path, config: parseTsconfig(path) }), undefined);
+  const includes = tsconfig && orElse(() => createFilesMatcher(tsconfig), undefined);
+  return (file) => includes?.(file) && tsconfig;
 }
 
 /** The paths of the env files in a project's folder. A later one overrides an earlier one. */

@@ -21,6 +21,8 @@ type Wrapper = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 interface Helpers {
   /** Stands for the variables of live-globals.ts. */
   readonly globals: object;
+  /** Stands for the variable `global` where only the page itself can define it. @throws ReferenceError if it has not */
+  global: unknown;
   /** Stands for `process.env`. */
   readonly env: object;
   /** The `import.meta` of the module at this path. */
@@ -51,6 +53,14 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
   const namespace = (exports: object): object => Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" });
   return {
     globals,
+    get global() {
+      const value: unknown = Reflect.get(globals, "global");
+      if (value === undefined) throw new ReferenceError("global is not defined");
+      return value;
+    },
+    set global(value) {
+      Reflect.set(globals, "global", value);
+    },
     env: { ...proc.env },
     meta: memoized((path) => {
       const url = origin + urlPathOfModule(proc, path);

@@ -65,6 +65,11 @@ export function toScript(code: string, map: string, paths: Paths, folder: string
       replaceSearchForGlobal(node, text);
       markFileUrl(node, text);
     },
+    UnaryExpression({ operator, argument }) {
+      // `typeof` does not throw for a variable that is missing.
+      if (operator === "typeof" && code.slice(argument.start, argument.end) === `${helpers}.global`)
+        text.replace(argument, `${helpers}.globals.global`);
+    },
     ImportExpression: ({ start }) => text.replace({ start, end: start + "import".length }, `${helpers}.importUrl`),
     MetaProperty(node) {
       if (node.meta.name !== "import") return;

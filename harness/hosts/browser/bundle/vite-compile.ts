@@ -1,11 +1,14 @@
 /**
- * Compiles a TypeScript or JSX file of a Vite project before it is bundled. Vite's options differ from those that esbuild would choose, and
+ * Compiles the files of an HTML page one by one before they are bundled. Vite's options differ from those that esbuild would choose, and
  * esbuild ignores the tsconfig.json of a file that an alias has led to.
  */
 
+import { SourceMap } from "node:module";
 import { basename } from "node:path";
-import type { Loader } from "esbuild";
-import type { TsConfigJson } from "get-tsconfig";
+import type { Loader, Location, TransformOptions } from "esbuild";
+import { isInPackage } from "../../nodejs/modules/resolve.ts";
+import { moduleSyntax } from "../../nodejs/modules/translate.ts";
+import { Tsconfigs } from "./project.ts";
 import type { ViteSettings } from "./vite-settings.ts";
 
 export interface ModuleText {
@@ -13,22 +16,52 @@ export interface ModuleText {
   readonly loader: Loader;
 }
 
-/** `tsconfig`: the one that applies to the file. A text with a syntax error stays as it is, so that the bundle reports the place. */
-export async function compileAsVite(
-  module: ModuleText,
-  file: string,
-  tsconfig: TsConfigJson | undefined,
-  { definesFields, overrides, jsxInject = "" }: ViteSettings["compiler"],
-): Promise<ModuleText> {
-  const { text, loader } = module;
-  const own = tsconfig?.compilerOptions;
-  // With a target, the target decides.
-  const defaults = own?.target === undefined && { useDefineForClassFields: tsconfig === undefined && definesFields };
-  const tsconfigRaw = JSON.stringify({ compilerOptions: { ...defaults, ...own, ...overrides } });
-  const options = { loader, tsconfigRaw, jsx: "automatic", target: "node26", sourcemap: "inline", logLevel: "silent" } as const;
-  const { transform } = await import("esbuild");
-  return transform(text, { ...options, sourcefile: basename(file) }).then(
-    ({ code }) => ({ text: loader.endsWith("x") ? `${code}\n${jsxInject}` : code, loader: "js" }),
-    () => module,
-  );
+export class ViteCompiler {
+  private readonly settings: ViteSettings["compiler"] | undefined;
+  private readonly tsconfigs = new Tsconfigs();
+  /** By the path of each compiled file: its source map, as JSON. */
+  private readonly maps = new Map<string, string>();
+
+  /** `settings`: undefined for an HTML page without a configuration. */
+  constructor(settings: ViteSettings["compiler"] | undefined) {
+    this.settings = settings;
+  }
+
+  /** A text with a syntax error stays as it is, so that the bundle reports the error. */
+  async compile(file: string, module: ModuleText): Promise<ModuleText> {
+    const options = this.optionsFor(file, module);
+    if (options === undefined) return module;
+    const { text, loader } = module;
+    const { transform } = await import("esbuild");
+    const common = { loader, target: "node26", sourcemap: "both", sourcefile: basename(file), logLevel: "silent" } as const;
+    const result = await transform(text, { ...common, ...options }).catch(() => undefined);
+    if (result === undefined) return module;
+    this.maps.set(file, result.map);
+    return { text: loader.endsWith("x") ? `${result.code}\n${this.settings?.jsxInject ?? ""}` : result.code, loader: "js" };
+  }
+
+  /** The place in `file` that a place in its compiled text comes from. Undefined if the file was not compiled. */
+  originOf(file: string, { line, column }: Location): Pick<Location, "line" | "column"> | undefined {
+    const map = this.maps.get(file);
+    const entry = map === undefined ? undefined : new SourceMap(JSON.parse(map)).findEntry(line - 1, column);
+    return entry !== undefined && "originalLine" in entry
+      ? { line: entry.originalLine + 1, column: entry.originalColumn }
+      : undefined;
+  }
+
+  private optionsFor(file: string, { text, loader }: ModuleText): TransformOptions | undefined {
+    const { isOxc = false, overrides } = this.settings ?? {};
+    if (loader === "js") {
+      // Before version 8, Vite gives `global` to the CommonJS modules of packages.
+      const getsGlobal = !isOxc && isInPackage(file) && /\bglobal\b/.test(text) && !moduleSyntax.test(text);
+      return getsGlobal ? { define: { global: "globalThis" } } : undefined;
+    }
+    if (overrides === undefined) return undefined;
+    const tsconfig = this.tsconfigs.of(file)?.config;
+    const own = tsconfig?.compilerOptions;
+    // With a target, the target decides.
+    const defaults = own?.target === undefined && { useDefineForClassFields: tsconfig === undefined && isOxc };
+    const tsconfigRaw = JSON.stringify({ compilerOptions: { ...defaults, ...own, ...overrides } });
+    return { tsconfigRaw, jsx: isOxc ? "automatic" : "transform" };
+  }
 }

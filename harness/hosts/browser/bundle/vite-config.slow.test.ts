@@ -117,6 +117,11 @@ it.each([
 
 it.each([
   ["{}", "typeof global", "undefined"],
+  [
+    "{}",
+    "(() => { try { return global || 1; } catch (error) { return String(error); } })()",
+    "ReferenceError: global is not defined",
+  ],
   ["{}", "(window.global = window, global === window)", "true"],
   ['{ define: { global: "globalThis" } }', "global === window", "true"],
 ])("with the configuration %s, %s is %s", async (config, expression, expected) => {
@@ -137,6 +142,38 @@ it.each([
     "node_modules/store/source.js": 'export default "source";',
   };
   expect((await print("", `{ resolve: ${options} }`, { files })).lines("tab")).toEqual([expected]);
+});
+
+it("without a configuration, a CommonJS package has `global`", async () => {
+  const files = {
+    "index.html": html,
+    "main.js": 'import value from "old"; console.log(value, typeof global);',
+    "node_modules/old/package.json": "{}",
+    "node_modules/old/index.js": "module.exports = global === window;",
+  };
+  expect((await runPage({ page: "", role: { page: "./index.html" }, files })).lines("tab")).toEqual(["true undefined"]);
+});
+
+it("each file has its own tsconfig file", async () => {
+  const fields = "console.log(Object.keys(new (class { id?: string })()).length);";
+  const files = {
+    "main.js": 'import "./src/a.ts"; import "./lib/b.ts";',
+    "src/a.ts": fields,
+    "lib/b.ts": fields,
+    "tsconfig.json": '{ "files": [], "references": [{ "path": "./app.json" }] }',
+    "app.json": '{ "include": ["src", "lib"], "compilerOptions": { "target": "es2022" } }',
+    "lib/tsconfig.json": "{}",
+  };
+  expect((await print("", "{}", { files })).lines("tab")).toEqual(["1", "0"]);
+});
+
+it("an error of the bundle names the line of a TypeScript file", async () => {
+  const files = {
+    "main.js": 'import "./a.ts";',
+    "a.ts": 'type A = 1;\n\nimport { absent } from "./b.js"; absent();',
+    "b.js": "export const present = 1;",
+  };
+  await expect(print("", "{}", { files })).rejects.toThrow("a.ts:3:10: this cannot be bundled");
 });
 
 it("an alias that is a function is refused", async () => {

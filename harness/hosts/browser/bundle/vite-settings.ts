@@ -39,11 +39,10 @@ export interface ViteSettings {
   readonly dedupe: readonly string[];
   /** Conditions of the `exports` of packages. */
   readonly conditions: readonly string[];
-  /** What Vite assumes if a tsconfig.json does not say otherwise, and what it sets in any case. */
   readonly compiler: {
-    /** The value of `useDefineForClassFields` for a file without a tsconfig.json. */
-    readonly definesFields: boolean;
-    /** Options of a tsconfig.json. */
+    /** From version 8 on, Vite compiles with Oxc, whose defaults differ from those of earlier versions. */
+    readonly isOxc: boolean;
+    /** Options that override those of a tsconfig.json. */
     readonly overrides: object;
     /** Code that is added to each file with JSX. */
     readonly jsxInject?: string;
@@ -81,17 +80,17 @@ async function importVite() {
   return vite;
 }
 
-// Vite compiles with Oxc from version 8 on.
 function compilerOf({ oxc, esbuild }) {
   const { jsx, jsxImportSource, jsxFactory, jsxFragment, jsxInject, tsconfigRaw } = oxc || esbuild || {};
+  const raw = tsconfigRaw?.compilerOptions ?? {};
   const overrides = {
-    ...tsconfigRaw?.compilerOptions,
-    jsx: { automatic: "react-jsx", transform: "react", classic: "react" }[jsx?.runtime ?? jsx],
-    jsxImportSource: jsx?.importSource ?? jsxImportSource,
-    jsxFactory: jsx?.pragma ?? jsxFactory,
-    jsxFragmentFactory: jsx?.pragmaFrag ?? jsxFragment,
+    ...raw,
+    jsx: { automatic: "react-jsx", transform: "react", classic: "react" }[jsx?.runtime ?? jsx] ?? raw.jsx,
+    jsxImportSource: jsx?.importSource ?? jsxImportSource ?? raw.jsxImportSource,
+    jsxFactory: jsx?.pragma ?? jsxFactory ?? raw.jsxFactory,
+    jsxFragmentFactory: jsx?.pragmaFrag ?? jsxFragment ?? raw.jsxFragmentFactory,
   };
-  return { definesFields: Boolean(oxc), overrides, jsxInject };
+  return { isOxc: Boolean(oxc), overrides, jsxInject };
 }
 
 async function readSettings() {
