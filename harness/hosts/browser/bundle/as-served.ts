@@ -16,9 +16,9 @@ import { unescape as unescapeUrl } from "node:querystring";
 import type { Metafile } from "esbuild";
 import { toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
-import { isInPackage, Resolver } from "../../nodejs/modules/resolve.ts";
+import { isInPackage } from "../../nodejs/modules/resolve.ts";
 import { pathOfUrl } from "./urls.ts";
-import { viteConfigIn } from "./vite-config.ts";
+import { viteFileIn } from "./vite-config.ts";
 
 /** A URL as code or HTML writes it, and the real path of the file that it means. */
 export type Link = readonly [name: string, file: string];
@@ -97,17 +97,11 @@ function urlsAsServed(starts: readonly Link[], modules: ReadonlyMap<string, Link
   return urls;
 }
 
-function isViteProject(folder: string): boolean {
-  const manifest = new Resolver().manifestAbove(folder);
-  const listsVite = manifest?.folder === folder && "vite" in { ...manifest.dependencies, ...manifest.devDependencies };
-  return listsVite || viteConfigIn(folder) !== undefined;
-}
-
 /** The project's folder is that of the HTML file or, in a project with several pages, the one that has all of the page's own files. */
 function isInViteProject(html: string, files: Iterable<string>): boolean {
   let top = dirname(html);
   for (const file of files) while (!file.startsWith(top + sep) && top !== dirname(top)) top = dirname(top);
-  return [dirname(html), top].some(isViteProject);
+  return [dirname(html), top].some((folder) => viteFileIn(folder) !== undefined);
 }
 
 /**

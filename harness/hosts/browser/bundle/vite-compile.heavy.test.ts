@@ -1,4 +1,7 @@
-import { expect, it } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
 import { ViteCompiler } from "./vite-compile.ts";
 
 const compile = async (isOxc, file, text, loader) =>
@@ -11,6 +14,16 @@ it.each([
   [true, "/node_modules/a/index.js", "module.exports = global.crypto;", "global.crypto"],
 ])("only Vite before version 8 gives `global` to a CommonJS package: %s, %s, %s", async (isOxc, file, text, expected) => {
   expect(await compile(isOxc, file, text, "js")).toContain(expected);
+});
+
+it("before version 8, a JSX file ignores its tsconfig.json, and decorators get no metadata", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-compile-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "tsconfig.json"), '{ "compilerOptions": { "jsx": "react-jsx", "emitDecoratorMetadata": true } }');
+  expect(await compile(false, join(folder, "a.jsx"), "console.log(<p />);", "jsx")).toContain("React.createElement");
+  expect(await compile(false, join(folder, "a.tsx"), "console.log(<p />);", "tsx")).toContain("react/jsx-runtime");
+  const emits = (isOxc) => new ViteCompiler({ isOxc, overrides: {} }).emitsMetadata(join(folder, "a.ts"));
+  expect([emits(false), emits(true)]).toEqual([false, true]);
 });
 
 it("JSX has the classic runtime by default only before version 8", async () => {

@@ -3,10 +3,11 @@
  * esbuild ignores the tsconfig.json of a file that an alias has led to.
  */
 
-import { SourceMap } from "node:module";
+import { SourceMap, type SourceMapping } from "node:module";
 import { basename } from "node:path";
 import type { Loader, Location, TransformOptions } from "esbuild";
-import { isInPackage } from "../../nodejs/modules/resolve.ts";
+import type { TsConfigJson } from "get-tsconfig";
+import { isInPackage, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { moduleSyntax } from "../../nodejs/modules/translate.ts";
 import { Tsconfigs } from "./project.ts";
 import type { ViteSettings } from "./vite-settings.ts";
@@ -22,7 +23,7 @@ export class ViteCompiler {
   /** By the path of each compiled file: its source map, as JSON. */
   private readonly maps = new Map<string, string>();
 
-  /** `settings`: undefined for an HTML page without a configuration. */
+  /** `settings`: undefined for an HTML page that Vite does not build. */
   constructor(settings: ViteSettings["compiler"] | undefined) {
     this.settings = settings;
   }
@@ -43,10 +44,23 @@ export class ViteCompiler {
   /** The place in `file` that a place in its compiled text comes from. Undefined if the file was not compiled. */
   originOf(file: string, { line, column }: Location): Pick<Location, "line" | "column"> | undefined {
     const map = this.maps.get(file);
-    const entry = map === undefined ? undefined : new SourceMap(JSON.parse(map)).findEntry(line - 1, column);
-    return entry !== undefined && "originalLine" in entry
-      ? { line: entry.originalLine + 1, column: entry.originalColumn }
-      : undefined;
+    if (map === undefined) return undefined;
+    const { originalLine, originalColumn = 0 }: Partial<SourceMapping> = new SourceMap(JSON.parse(map)).findEntry(
+      line - 1,
+      column,
+    );
+    return originalLine === undefined ? undefined : { line: originalLine + 1, column: originalColumn };
+  }
+
+  /** Whether Vite gives the decorators of a file the types of their members. Undefined for a page that Vite does not build. */
+  emitsMetadata(file: string): boolean | undefined {
+    return this.settings?.isOxc && this.tsconfigOf(file)?.compilerOptions?.emitDecoratorMetadata === true;
+  }
+
+  /** Vite ignores a jsconfig.json. Before version 8, it also ignores the tsconfig.json of a JavaScript file. */
+  private tsconfigOf(file: string): TsConfigJson | undefined {
+    const found = this.settings?.isOxc === true || isTypeScript(file) ? this.tsconfigs.of(file) : undefined;
+    return found === undefined || basename(found.path) === "jsconfig.json" ? undefined : found.config;
   }
 
   private optionsFor(file: string, { text, loader }: ModuleText): TransformOptions | undefined {
@@ -57,7 +71,7 @@ export class ViteCompiler {
       return getsGlobal ? { define: { global: "globalThis" } } : undefined;
     }
     if (overrides === undefined) return undefined;
-    const tsconfig = this.tsconfigs.of(file)?.config;
+    const tsconfig = this.tsconfigOf(file);
     const own = tsconfig?.compilerOptions;
     // With a target, the target decides.
     const defaults = own?.target === undefined && { useDefineForClassFields: tsconfig === undefined && isOxc };

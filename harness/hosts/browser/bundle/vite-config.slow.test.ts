@@ -154,6 +154,36 @@ it("without a configuration, a CommonJS package has `global`", async () => {
   expect((await runPage({ page: "", role: { page: "./index.html" }, files })).lines("tab")).toEqual(["true undefined"]);
 });
 
+it("a project that only lists Vite gets the defaults of its version", async () => {
+  const files = {
+    "package.json": '{ "type": "module", "devDependencies": { "vite": "*" } }',
+    "index.html": html,
+    "main.js": 'import value from "old"; console.log(value);',
+    "node_modules/old/package.json": "{}",
+    "node_modules/old/index.js": "module.exports = typeof global;",
+  };
+  expect((await runPage({ page: "", role: { page: "./index.html" }, files })).lines("tab")).toEqual(["undefined"]);
+});
+
+it("a source is refused if it would lack the metadata of its decorators, or an injected name", async () => {
+  const files = {
+    "main.js": 'import "./a.ts";',
+    "a.ts": "const mark = () => {};\n@mark\nclass A {}",
+    "tsconfig.json": '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
+  };
+  await expect(print("", "{}", { files })).rejects.toThrow("a.ts: this cannot be bundled with `emitDecoratorMetadata`");
+  const injects = '{ build: { rolldownOptions: { transform: { inject: { Buffer: ["buffer", "Buffer"] } } } } }';
+  await expect(print("Buffer.name", injects)).rejects.toThrow("defines Buffer, which the page uses");
+});
+
+it("the error of a configuration does not show a secret", async () => {
+  const secret = "q8Zr2LmX0vTn5KpW7yBc";
+  const files = { ".env": `API_TOKEN=${secret}` };
+  const { message } = await print("1", `{}; throw new Error("invalid: ${secret}")`, { files }).catch((error) => error);
+  expect(message).toContain("invalid: ");
+  expect(message).not.toContain(secret);
+});
+
 it("each file has its own tsconfig file", async () => {
   const fields = "console.log(Object.keys(new (class { id?: string })()).length);";
   const files = {

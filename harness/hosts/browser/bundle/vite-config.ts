@@ -5,6 +5,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { readsOutside, reportInputs, reportPaths } from "../../common/inputs.ts";
 import { realPathOf } from "../../common/paths.ts";
 import { BundleError, rootOf } from "../../nodejs/modules/bundle.ts";
+import { Resolver } from "../../nodejs/modules/resolve.ts";
 import type { Mode } from "./project.ts";
 import { resolveViteSettings, type ViteSettings } from "./vite-settings.ts";
 
@@ -20,8 +21,15 @@ export interface FoundConfig {
 }
 
 /** In Vite's order. */
-export const viteConfigIn = (folder: string): string | undefined =>
+const viteConfigIn = (folder: string): string | undefined =>
   ["js", "mjs", "ts", "cjs", "mts", "cts"].map((ending) => join(folder, `vite.config.${ending}`)).find(existsSync);
+
+/** The configuration of a folder, or else its package.json if that lists Vite. Undefined if the folder is not that of a Vite project. */
+export function viteFileIn(folder: string): string | undefined {
+  const manifest = new Resolver().manifestAbove(folder);
+  const listsVite = manifest?.folder === folder && "vite" in { ...manifest.dependencies, ...manifest.devDependencies };
+  return viteConfigIn(folder) ?? (listsVite ? join(folder, "package.json") : undefined);
+}
 
 function builds({ file, root, inputs }: ViteConfig, html: string): boolean {
   const pages = [join(root, "index.html"), ...inputs.flatMap((input) => [resolve(dirname(file), input), join(root, input)])];
@@ -33,10 +41,11 @@ export async function findViteConfig(html: string, mode: Mode): Promise<FoundCon
   const project = rootOf(html);
   let folder = dirname(html);
   while (viteConfigIn(folder) === undefined && folder !== project) folder = dirname(folder);
-  const file = viteConfigIn(folder);
+  const isBeside = folder === dirname(html);
+  // Without a configuration, Vite builds only the page beside package.json.
+  const file = isBeside ? viteFileIn(folder) : viteConfigIn(folder);
   if (file === undefined) return {};
   reportPaths([file]);
-  const isBeside = folder === dirname(html);
   const settings = await resolveViteSettings(file, mode).catch((error: BundleError) => error);
   if (settings instanceof BundleError) {
     if (isBeside) throw settings;

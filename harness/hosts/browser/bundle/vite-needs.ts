@@ -8,6 +8,7 @@ import escapeRegExp from "escape-string-regexp";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { helpers } from "./script.ts";
 import type { ViteConfig } from "./vite-config.ts";
+import { testTheBuild } from "./vite-settings.ts";
 
 /** The plugins whose work seedquake does itself, or that change nothing in a simulated page. */
 const unneededPlugin =
@@ -19,7 +20,6 @@ const envMember = /^(?:import\.meta|process)\.env\./;
 const readOfProcessEnv = new RegExp(`(?<=${helpers}\\.env\\??\\.)\\w+|\\{[^{}]*\\}(?= = ${helpers}\\.env\\b(?![.?[]))`, "g");
 /** How a bundle reads `import.meta.env`. */
 const readsMetaEnv = /\.meta\("[^"]*"\)\??\.env\b/;
-const testTheBuild = "run `vite build --sourcemap` and name its output in `page`";
 
 function refuse({ file }: ViteConfig, problem: string): never {
   throw new BundleError(`${relative(process.cwd(), file)} ${problem}`);

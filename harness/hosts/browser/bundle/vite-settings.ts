@@ -12,6 +12,9 @@
 import { execFile } from "node:child_process";
 import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
+import { credentialsAmong, type Variables } from "../../../text/credentials.ts";
+import { Secrets } from "../../../text/secrets.ts";
+import { readProjectEnvFiles } from "../../common/env-files.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import type { Mode } from "./project.ts";
 
@@ -29,7 +32,7 @@ export interface ViteSettings {
   /** The entries of the build, as they are written. */
   readonly inputs: readonly string[];
   /**
-   * The keys of `define`. `"process.env": { A: 1 }` also has the key process.env.A, and process.env.* if its value is an expression.
+   * The keys of `define` and `inject`. `"process.env": { A: 1 }` also has the key process.env.A, and process.env.* if its value is an expression.
    * A variable that the configuration sets in another way has a key such as import.meta.env.VITE_A.
    */
   readonly defined: readonly string[];
@@ -52,11 +55,13 @@ export interface ViteSettings {
 }
 
 export const defaultEnvPrefixes: readonly string[] = ["VITE_"];
+export const testTheBuild = "run `vite build --sourcemap` and name its output in `page`";
 const timeLimitS = 60;
 
 /** Prints `ViteSettings`, or `{ problem }`, as its last line. It is text because its import must be resolved in the project. */
 const program = `
-const [configFile, mode] = process.argv.splice(1);
+const [file, mode] = process.argv.splice(1);
+const configFile = !file.endsWith("package.json") && file;
 const flatten = async (list) => (Array.isArray((list = await list)) ? (await Promise.all(list.map(flatten))).flat() : list || []);
 const outsideBuild = /^(?:apply$|api$|config|options$|hotUpdate$|handleHotUpdate$|watchChange$)/;
 const isBuildHook = ([key, value]) => typeof (value?.handler ?? value) === "function" && !outsideBuild.test(key);
@@ -74,7 +79,7 @@ async function importVite() {
   const vite = await import("vite");
   if (vite.rolldownVersion === undefined) await vite.transformWithEsbuild("", "a.js", { tsconfigRaw: "{}" });
   if (process.platform === "win32")
-    await (await vite.resolveConfig({ configFile: false, envFile: false, logLevel: "silent" }, "build")).createResolver()(configFile);
+    await (await vite.resolveConfig({ configFile: false, envFile: false, logLevel: "silent" }, "build")).createResolver()(file);
   if (process.permission.drop === undefined) throw new Error("that needs Node.js 26.3 or later");
   process.permission.drop("child");
   return vite;
@@ -100,7 +105,7 @@ async function readSettings() {
   const observer = { name: "seedquake", config: (config) => void (given = config) };
   const config = await resolveConfig({ configFile, mode, logLevel: "silent", plugins: [observer] }, "build", mode, mode);
   const client = config.environments?.client ?? config;
-  const { input, plugins: ofBundler } = client.build.rollupOptions;
+  const { input, plugins: ofBundler, transform } = client.build.rollupOptions;
   const listed = await flatten([given.plugins]);
   const ofWorkers = typeof given.worker?.plugins === "function" ? given.worker.plugins() : given.worker?.plugins;
   const plugins = await flatten([config.plugins.filter((one) => listed.includes(one)), ofBundler, ofWorkers]);
@@ -111,7 +116,7 @@ async function readSettings() {
   process.env = ownEnv;
   const plainEnv = config.envDir === false ? ownEnv : loadEnv(config.mode, config.envDir, envPrefixes);
   const variables = Object.keys(config.env).filter((name) => name !== "BASE_URL" && config.env[name] !== plainEnv[name]);
-  const define = { ...config.define, ...client.define };
+  const define = { ...config.define, ...client.define, ...transform?.define, ...transform?.inject };
   for (const name of variables) define["import.meta.env." + name] = true;
   return {
     files: config.configFileDependencies,
@@ -151,7 +156,7 @@ function temporaryPathsOf(file: string): string[] {
   return paths;
 }
 
-/** `file`: the real path of the configuration. @throws BundleError if Vite is not installed, or the configuration fails */
+/** `file`: the real path of the configuration, or of package.json if there is none. @throws BundleError if Vite is not installed, or the configuration fails */
 export async function resolveViteSettings(file: string, mode: Mode): Promise<ViteSettings> {
   const allowed = ["fs-read=*", "addons", "worker", "child-process", ...temporaryPathsOf(file).map((path) => `fs-write=${path}`)];
   const args = ["--permission", ...allowed.map((one) => `--allow-${one}`), "--input-type=module", "--eval", program, file, mode];
@@ -162,8 +167,10 @@ export async function resolveViteSettings(file: string, mode: Mode): Promise<Vit
     .then(({ stdout }): ViteSettings | { problem: string } => JSON.parse(stdout.slice(stdout.lastIndexOf("\n"))))
     .catch(({ killed }) => ({ problem: killed ? `it took more than ${timeLimitS} s` : "it ended its process" }));
   if (!("problem" in result)) return result;
-  const advice = "run `vite build --sourcemap` and name its output in `page`";
+  const problem = new Secrets(
+    [...readProjectEnvFiles(dirname(file)), process.env as Variables].flatMap((one) => credentialsAmong(Object.entries(one))),
+  ).mask(result.problem);
   throw new BundleError(
-    `${relative(process.cwd(), file)}: seedquake could not load this file with the project's Vite: ${result.problem}; ${advice}`,
+    `${relative(process.cwd(), file)}: seedquake could not load this file with the project's Vite: ${problem}; ${testTheBuild}, with its source maps`,
   );
 }

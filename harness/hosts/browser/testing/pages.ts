@@ -40,7 +40,7 @@ export async function runPages({ page, role, server, files, faults = [], forMs =
     "test.yaml": JSON.stringify(keys),
     ...files,
   });
-  if (Object.keys(files ?? {}).some((name) => name.includes("vite.config."))) {
+  if (/vite\.config\.|"vite"/.test(Object.entries(files ?? {}).join())) {
     mkdirSync(join(folder, "node_modules"), { recursive: true });
     symlinkSync(vite, join(folder, "node_modules/vite"), "junction");
   }

@@ -218,7 +218,8 @@ interface Compiler {
 /** Values of TypeScript's option `module`. "node16" and its successors lie between the last two. */
 const [commonJs, firstOfNode, preserve] = [1, 100, 200];
 
-const isDecorated = (text: string, path: string): boolean => /\.[cm]?ts$/.test(path) && /^\s*(?:export\s+)?@\w/m.test(text);
+export const isDecorated = (text: string, path: string): boolean =>
+  /\.[cm]?ts$/.test(path) && /^\s*(?:export\s+)?@\w/m.test(text);
 
 /** Loading TypeScript alone takes longer than all other translations of a project. `compilerOptions`: those of the file's tsconfig.json. */
 export function withDecoratorMetadataCached(
