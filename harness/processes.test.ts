@@ -13,6 +13,7 @@ const tools: Readonly<Record<string, string>> = {
   "cli/init/survey/codebase.ts": "git",
   "cli/run/git.ts": "git",
   "cli/run/watch.ts": "seedquake itself, with the same flags",
+  "hosts/browser/bundle/vite-settings.ts": "the project's Vite, under the permissions of Node.js, to load its configuration",
   "hosts/common/named-pipes.ts": "mkfifo",
   "hosts/containers/kubernetes/manifests/helm.ts": "helm",
   "hosts/executables/debug/binutils.ts": "binutils",

@@ -82,7 +82,8 @@ function buildOptions(entry: string, { from, mode, isWorker, html, globals }: Sc
       "process.env": `${helpers}.env`,
       "import.meta.glob": globFunction,
       // Unlike webpack, Vite does not provide this variable, and neither does a browser. The page may set it.
-      ...(html !== undefined && html.config?.defined.includes("global") !== true && { global: `${helpers}.global` }),
+      ...(html !== undefined &&
+        html.config?.defined.includes("global") !== true && { global: html.config?.global ?? `${helpers}.global` }),
       ...Object.fromEntries((isWorker ? workerHandlers : pageHandlers).map((name) => [name, `globalThis.${name}`])),
       ...Object.fromEntries(
         liveGlobalsOf(globals, isWorker ? undefined : html?.document).map((name) => [name, liveGlobal + name]),

@@ -9,7 +9,7 @@ import { factNamesIn, type NodeUse } from "../../nodejs/modules/node-use.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isTypeScript, Resolver } from "../../nodejs/modules/resolve.ts";
 import { readCode, readWithStandIns } from "../../nodejs/modules/sources.ts";
-import { isDecorated, moduleSyntax, withDecoratorMetadataCached } from "../../nodejs/modules/translate.ts";
+import { moduleSyntax, withDecoratorMetadataCached } from "../../nodejs/modules/translate.ts";
 import { wasmAsModule } from "../../nodejs/modules/wasm-imports.ts";
 import type { Link } from "./as-served.ts";
 import { withMapComment } from "./built-maps.ts";
@@ -19,7 +19,6 @@ import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
 import { isScript } from "./urls.ts";
 import { type ModuleText, ViteCompiler } from "./vite-compile.ts";
-import { testTheBuild } from "./vite-settings.ts";
 import { filesNamedIn, findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
@@ -142,19 +141,11 @@ export class ModuleFiles {
     this.usesNode ||= file === ownModules.get("seedquake/node");
     // The map of a package may name sources that are not installed, or that seem to be the user's.
     if (!isOfUser(file)) return text.replace(/(?<=^\/[/*][#@] )sourceMappingURL=/gm, "");
-    return this.withDecoratorMetadata(text, file) ?? withMapComment(text, file);
-  }
-
-  /** Undefined if the file gets no such metadata. @throws BundleError */
-  private withDecoratorMetadata(text: string, file: string): string | undefined {
-    const isEmitted = this.compiler?.emitsMetadata(file);
-    if (isEmitted === false) return undefined;
     const isNative = this.resolver.manifestAbove(dirname(file))?.type === "module";
-    const compiled = withDecoratorMetadataCached(text, file, isNative, this.resolver.configOf(file)?.config.compilerOptions);
-    if (isEmitted === true && compiled === undefined && isDecorated(text, file))
-      throw new BundleError(
-        `${relative(process.cwd(), file)}: this cannot be bundled with \`emitDecoratorMetadata\`; ${testTheBuild}`,
-      );
-    return compiled;
+    const withMetadata =
+      this.compiler?.emitsMetadata(file) === false
+        ? undefined
+        : withDecoratorMetadataCached(text, file, isNative, this.resolver.configOf(file)?.config.compilerOptions);
+    return withMetadata ?? withMapComment(text, file);
   }
 }

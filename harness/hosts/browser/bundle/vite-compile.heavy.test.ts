@@ -26,6 +26,12 @@ it("before version 8, a JSX file ignores its tsconfig.json, and decorators get n
   expect([emits(false), emits(true)]).toEqual([false, true]);
 });
 
+it("a CommonJS package gets no `global` if the configuration defines it", async () => {
+  const module = { text: "module.exports = global.crypto;", loader: "js" };
+  const compiler = new ViteCompiler({ isOxc: false, definesGlobal: true, overrides: {} });
+  expect(await compiler.compile("/node_modules/a/index.js", module)).toBe(module);
+});
+
 it("JSX has the classic runtime by default only before version 8", async () => {
   expect(await compile(false, "/a.jsx", "console.log(<p />);", "jsx")).toContain("React.createElement");
   expect(await compile(true, "/a.jsx", "console.log(<p />);", "jsx")).toContain("react/jsx-runtime");

@@ -4,13 +4,14 @@
  */
 
 import { SourceMap, type SourceMapping } from "node:module";
-import { basename } from "node:path";
+import { basename, relative } from "node:path";
 import type { Loader, Location, TransformOptions } from "esbuild";
 import type { TsConfigJson } from "get-tsconfig";
+import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { isInPackage, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { moduleSyntax } from "../../nodejs/modules/translate.ts";
 import { Tsconfigs } from "./project.ts";
-import type { ViteSettings } from "./vite-settings.ts";
+import { testTheBuild, type ViteSettings } from "./vite-settings.ts";
 
 export interface ModuleText {
   readonly text: string;
@@ -28,7 +29,7 @@ export class ViteCompiler {
     this.settings = settings;
   }
 
-  /** A text with a syntax error stays as it is, so that the bundle reports the error. */
+  /** A text with a syntax error stays as it is, so that the bundle reports the error. @throws BundleError */
   async compile(file: string, module: ModuleText): Promise<ModuleText> {
     const options = this.optionsFor(file, module);
     if (options === undefined) return module;
@@ -37,6 +38,11 @@ export class ViteCompiler {
     const common = { loader, target: "node26", sourcemap: "both", sourcefile: basename(file), logLevel: "silent" } as const;
     const result = await transform(text, { ...common, ...options }).catch(() => undefined);
     if (result === undefined) return module;
+    // The project's TypeScript has compiled those decorators for which it could write the metadata.
+    if (this.emitsMetadata(file) === true && result.code.includes("__decorateClass("))
+      throw new BundleError(
+        `${relative(process.cwd(), file)}: this cannot be bundled with \`emitDecoratorMetadata\`; ${testTheBuild}`,
+      );
     this.maps.set(file, result.map);
     return { text: loader.endsWith("x") ? `${result.code}\n${this.settings?.jsxInject ?? ""}` : result.code, loader: "js" };
   }
@@ -54,7 +60,8 @@ export class ViteCompiler {
 
   /** Whether Vite gives the decorators of a file the types of their members. Undefined for a page that Vite does not build. */
   emitsMetadata(file: string): boolean | undefined {
-    return this.settings?.isOxc && this.tsconfigOf(file)?.compilerOptions?.emitDecoratorMetadata === true;
+    const { isOxc, overrides } = this.settings ?? {};
+    return isOxc && (overrides?.emitDecoratorMetadata ?? this.tsconfigOf(file)?.compilerOptions?.emitDecoratorMetadata) === true;
   }
 
   /** Vite ignores a jsconfig.json. Before version 8, it also ignores the tsconfig.json of a JavaScript file. */
@@ -64,10 +71,10 @@ export class ViteCompiler {
   }
 
   private optionsFor(file: string, { text, loader }: ModuleText): TransformOptions | undefined {
-    const { isOxc = false, overrides } = this.settings ?? {};
+    const { isOxc = false, definesGlobal = false, overrides } = this.settings ?? {};
     if (loader === "js") {
-      // Before version 8, Vite gives `global` to the CommonJS modules of packages.
-      const getsGlobal = !isOxc && isInPackage(file) && /\bglobal\b/.test(text) && !moduleSyntax.test(text);
+      // Before version 8, Vite gives `global` to the CommonJS modules of packages, unless `define` has replaced it.
+      const getsGlobal = !isOxc && !definesGlobal && isInPackage(file) && /\bglobal\b/.test(text) && !moduleSyntax.test(text);
       return getsGlobal ? { define: { global: "globalThis" } } : undefined;
     }
     if (overrides === undefined) return undefined;

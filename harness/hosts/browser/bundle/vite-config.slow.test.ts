@@ -123,6 +123,7 @@ it.each([
     "ReferenceError: global is not defined",
   ],
   ["{}", "(window.global = window, global === window)", "true"],
+  ["{ define: { global: {} } }", "typeof global.fetch", "undefined"],
   ['{ define: { global: "globalThis" } }', "global === window", "true"],
 ])("with the configuration %s, %s is %s", async (config, expression, expected) => {
   expect((await print(expression, config)).lines("tab")).toEqual([expected]);
@@ -156,7 +157,7 @@ it("without a configuration, a CommonJS package has `global`", async () => {
 
 it("a project that only lists Vite gets the defaults of its version", async () => {
   const files = {
-    "package.json": '{ "type": "module", "devDependencies": { "vite": "*" } }',
+    "package.json": '{ "type": "module", "scripts": { "dev": "vite" }, "devDependencies": { "vite": "*" } }',
     "index.html": html,
     "main.js": 'import value from "old"; console.log(value);',
     "node_modules/old/package.json": "{}",
@@ -167,21 +168,24 @@ it("a project that only lists Vite gets the defaults of its version", async () =
 
 it("a source is refused if it would lack the metadata of its decorators, or an injected name", async () => {
   const files = {
-    "main.js": 'import "./a.ts";',
-    "a.ts": "const mark = () => {};\n@mark\nclass A {}",
+    "main.js": 'import "./a.tsx";',
+    "a.tsx": "const mark = () => {}; class A { @mark id: string }",
     "tsconfig.json": '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
   };
-  await expect(print("", "{}", { files })).rejects.toThrow("a.ts: this cannot be bundled with `emitDecoratorMetadata`");
+  await expect(print("", "{}", { files })).rejects.toThrow("a.tsx: this cannot be bundled with `emitDecoratorMetadata`");
   const injects = '{ build: { rolldownOptions: { transform: { inject: { Buffer: ["buffer", "Buffer"] } } } } }';
-  await expect(print("Buffer.name", injects)).rejects.toThrow("defines Buffer, which the page uses");
+  await expect(print("Buffer.name", injects)).rejects.toThrow("has the plugin inject");
 });
 
-it("the error of a configuration does not show a secret", async () => {
-  const secret = "q8Zr2LmX0vTn5KpW7yBc";
-  const files = { ".env": `API_TOKEN=${secret}` };
-  const { message } = await print("1", `{}; throw new Error("invalid: ${secret}")`, { files }).catch((error) => error);
-  expect(message).toContain("invalid: ");
-  expect(message).not.toContain(secret);
+it.each([
+  [{ build: "tsc && vite build --config vite.web.js" }, "--config vite.web.js"],
+  [{ dev: "vite", build: "vite build --mode=web" }, "--mode=web"],
+  [{ build: "vite build -c ./vite.config.js --mode production" }, undefined],
+  [{ build: "vite build", stage: "vite build -m stage", test: "vitest -c other.js" }, undefined],
+])("a source is refused if no script builds it plainly: %j", async (scripts, option) => {
+  const run = print("1", "{}", { files: { "package.json": JSON.stringify({ type: "module", scripts }) } });
+  if (option === undefined) expect((await run).lines("tab")).toEqual(["1"]);
+  else await expect(run).rejects.toThrow(`the project's scripts build with ${option},`);
 });
 
 it("each file has its own tsconfig file", async () => {
@@ -230,7 +234,7 @@ it("a plugin of the development server does not count", async () => {
 });
 
 it.each([
-  ['{}; throw new Error("no API\\nsecret")', /with the project's Vite: no API; run/],
+  ['{}; throw new Error("no API\\nsecret")', /Vite's settings: it throws an error; run/],
   ['{}; import { execSync } from "node:child_process"; execSync("echo")', /it may not start a program/],
   ["{}; process.exit(0)", /it ended its process/],
   ['{}; import { rmSync } from "node:fs"; rmSync("main.js")', /it may not change .*main\.js/],

@@ -14,7 +14,7 @@ import { testTheBuild } from "./vite-settings.ts";
 const unneededPlugin =
   /^(?:vite:react[-:](?:refresh|virtual-preamble)|@tailwindcss\/|(?:vite-tsconfig-paths|vite-plugin-checker|vite-plugin-wasm)$)/;
 /** What projects define only to imitate what a simulated page has already. */
-const provided = /^(?:global|process|process\.env|import\.meta\.vitest|.*\.env\.(?:NODE_ENV|MODE|PROD|DEV|SSR))$/;
+const provided = /^(?:process|process\.env|import\.meta\.vitest|.*\.env\.(?:NODE_ENV|MODE|PROD|DEV|SSR))$/;
 const envMember = /^(?:import\.meta|process)\.env\./;
 /** How a bundle reads `process.env.A`, or `{ A, B } = process.env`. */
 const readOfProcessEnv = new RegExp(`(?<=${helpers}\\.env\\??\\.)\\w+|\\{[^{}]*\\}(?= = ${helpers}\\.env\\b(?![.?[]))`, "g");

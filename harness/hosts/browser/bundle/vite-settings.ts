@@ -12,9 +12,7 @@
 import { execFile } from "node:child_process";
 import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
-import { credentialsAmong, type Variables } from "../../../text/credentials.ts";
-import { Secrets } from "../../../text/secrets.ts";
-import { readProjectEnvFiles } from "../../common/env-files.ts";
+import type { TsConfigJson } from "get-tsconfig";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import type { Mode } from "./project.ts";
 
@@ -32,10 +30,12 @@ export interface ViteSettings {
   /** The entries of the build, as they are written. */
   readonly inputs: readonly string[];
   /**
-   * The keys of `define` and `inject`. `"process.env": { A: 1 }` also has the key process.env.A, and process.env.* if its value is an expression.
+   * The keys of `define`. `"process.env": { A: 1 }` also has the key process.env.A, and process.env.* if its value is an expression.
    * A variable that the configuration sets in another way has a key such as import.meta.env.VITE_A.
    */
   readonly defined: readonly string[];
+  /** What `define` gives for `global`, if that is a name of the global object or an empty object. It is then not among `defined`. */
+  readonly global?: string;
   /** `find` is a name, or with `flags` a regular expression. */
   readonly aliases: readonly { readonly find: string; readonly flags?: string; readonly replacement: string }[];
   /** The packages that are always taken from the root, so that a page has only one copy of each. */
@@ -45,8 +45,10 @@ export interface ViteSettings {
   readonly compiler: {
     /** From version 8 on, Vite compiles with Oxc, whose defaults differ from those of earlier versions. */
     readonly isOxc: boolean;
+    /** Whether `define` has the key `global`. */
+    readonly definesGlobal: boolean;
     /** Options that override those of a tsconfig.json. */
-    readonly overrides: object;
+    readonly overrides: TsConfigJson.CompilerOptions;
     /** Code that is added to each file with JSX. */
     readonly jsxInject?: string;
   };
@@ -80,16 +82,17 @@ async function importVite() {
   if (vite.rolldownVersion === undefined) await vite.transformWithEsbuild("", "a.js", { tsconfigRaw: "{}" });
   if (process.platform === "win32")
     await (await vite.resolveConfig({ configFile: false, envFile: false, logLevel: "silent" }, "build")).createResolver()(file);
-  if (process.permission.drop === undefined) throw new Error("that needs Node.js 26.3 or later");
   process.permission.drop("child");
   return vite;
 }
 
 function compilerOf({ oxc, esbuild }) {
-  const { jsx, jsxImportSource, jsxFactory, jsxFragment, jsxInject, tsconfigRaw } = oxc || esbuild || {};
+  const { jsx, jsxImportSource, jsxFactory, jsxFragment, jsxInject, tsconfigRaw, decorator } = oxc || esbuild || {};
   const raw = tsconfigRaw?.compilerOptions ?? {};
   const overrides = {
     ...raw,
+    experimentalDecorators: decorator?.legacy ?? raw.experimentalDecorators,
+    emitDecoratorMetadata: decorator?.emitDecoratorMetadata,
     jsx: { automatic: "react-jsx", transform: "react", classic: "react" }[jsx?.runtime ?? jsx] ?? raw.jsx,
     jsxImportSource: jsx?.importSource ?? jsxImportSource ?? raw.jsxImportSource,
     jsxFactory: jsx?.pragma ?? jsxFactory ?? raw.jsxFactory,
@@ -112,13 +115,18 @@ async function readSettings() {
   // Vite's plugin for aliases also accepts functions.
   if (config.resolve.alias.some(({ replacement, customResolver }) => customResolver || typeof replacement !== "string"))
     plugins.push({ name: "alias", resolveId() {} });
+  if (transform?.inject || config.oxc?.inject) plugins.push({ name: "inject", transform() {} });
   const envPrefixes = [config.envPrefix ?? ${JSON.stringify(defaultEnvPrefixes)}].flat();
   process.env = ownEnv;
   const plainEnv = config.envDir === false ? ownEnv : loadEnv(config.mode, config.envDir, envPrefixes);
   const variables = Object.keys(config.env).filter((name) => name !== "BASE_URL" && config.env[name] !== plainEnv[name]);
-  const define = { ...config.define, ...client.define, ...transform?.define, ...transform?.inject };
+  const define = { ...config.define, ...client.define, ...transform?.define };
   for (const name of variables) define["import.meta.env." + name] = true;
+  const ofGlobal = typeof define.global === "string" ? define.global : JSON.stringify(define.global);
+  const global = ["globalThis", "window", "self", "{}"].find((one) => one === ofGlobal);
+  if (global !== undefined) delete define.global;
   return {
+    global,
     files: config.configFileDependencies,
     root: config.root,
     publicDir: config.publicDir,
@@ -135,15 +143,17 @@ async function readSettings() {
       .map(({ find, replacement }) => ({ find: find.source ?? find, flags: find.flags, replacement })),
     dedupe: client.resolve.dedupe ?? [],
     conditions: (client.resolve.conditions ?? []).filter((one) => one !== "development|production"),
-    compiler: compilerOf(config),
+    compiler: { ...compilerOf(config), definesGlobal: ofGlobal !== undefined },
     plugins: plugins.filter((one) => Object.entries(one).some(isBuildHook)).map(({ name }) => name ?? "without a name"),
   };
 }
 
+// The message of an error may quote a secret.
 function describe(error) {
+  if (process.permission.drop === undefined) return "that needs Node.js 26.3 or later";
   if (error?.permission === "FileSystemWrite") return "it may not change " + error.resource;
   if (error?.permission === "ChildProcess") return "it may not start a program";
-  return String(error?.message ?? error).split("\\n")[0];
+  return error?.code === "ERR_MODULE_NOT_FOUND" ? "a package is missing, so install the project's dependencies" : "it throws an error";
 }
 const result = await readSettings().catch((error) => ({ problem: describe(error) }));
 process.stdout.write("\\n" + JSON.stringify(result), () => process.exit());
@@ -167,10 +177,7 @@ export async function resolveViteSettings(file: string, mode: Mode): Promise<Vit
     .then(({ stdout }): ViteSettings | { problem: string } => JSON.parse(stdout.slice(stdout.lastIndexOf("\n"))))
     .catch(({ killed }) => ({ problem: killed ? `it took more than ${timeLimitS} s` : "it ended its process" }));
   if (!("problem" in result)) return result;
-  const problem = new Secrets(
-    [...readProjectEnvFiles(dirname(file)), process.env as Variables].flatMap((one) => credentialsAmong(Object.entries(one))),
-  ).mask(result.problem);
   throw new BundleError(
-    `${relative(process.cwd(), file)}: seedquake could not load this file with the project's Vite: ${problem}; ${testTheBuild}, with its source maps`,
+    `${relative(process.cwd(), file)}: seedquake could not get Vite's settings: ${result.problem}; ${testTheBuild}`,
   );
 }

@@ -218,8 +218,7 @@ interface Compiler {
 /** Values of TypeScript's option `module`. "node16" and its successors lie between the last two. */
 const [commonJs, firstOfNode, preserve] = [1, 100, 200];
 
-export const isDecorated = (text: string, path: string): boolean =>
-  /\.[cm]?ts$/.test(path) && /^\s*(?:export\s+)?@\w/m.test(text);
+const isDecorated = (text: string, path: string): boolean => /\.[cm]?ts$/.test(path) && /^\s*(?:export\s+)?@\w/m.test(text);
 
 /** Loading TypeScript alone takes longer than all other translations of a project. `compilerOptions`: those of the file's tsconfig.json. */
 export function withDecoratorMetadataCached(
