@@ -123,7 +123,6 @@ it.each([
     "ReferenceError: global is not defined",
   ],
   ["{}", "(window.global = window, global === window)", "true"],
-  ["{ define: { global: {} } }", "typeof global.fetch", "undefined"],
   ['{ define: { global: "globalThis" } }', "global === window", "true"],
 ])("with the configuration %s, %s is %s", async (config, expression, expected) => {
   expect((await print(expression, config)).lines("tab")).toEqual([expected]);
@@ -155,15 +154,19 @@ it("without a configuration, a CommonJS package has `global`", async () => {
   expect((await runPage({ page: "", role: { page: "./index.html" }, files })).lines("tab")).toEqual(["true undefined"]);
 });
 
-it("a project that only lists Vite gets the defaults of its version", async () => {
+it.each([
+  [undefined, "undefined"],
+  [{ build: "vite build" }, "undefined"],
+  [{ build: "parcel build", test: "vitest" }, "object"],
+])("a project without a configuration gets Vite's defaults unless another tool builds it: %j", async (scripts, expected) => {
   const files = {
-    "package.json": '{ "type": "module", "scripts": { "dev": "vite" }, "devDependencies": { "vite": "*" } }',
+    "package.json": JSON.stringify({ type: "module", scripts, devDependencies: { vite: "*" } }),
     "index.html": html,
     "main.js": 'import value from "old"; console.log(value);',
     "node_modules/old/package.json": "{}",
     "node_modules/old/index.js": "module.exports = typeof global;",
   };
-  expect((await runPage({ page: "", role: { page: "./index.html" }, files })).lines("tab")).toEqual(["undefined"]);
+  expect((await runPage({ page: "", role: { page: "./index.html" }, files })).lines("tab")).toEqual([expected]);
 });
 
 it("a source is refused if it would lack the metadata of its decorators, or an injected name", async () => {
@@ -180,6 +183,7 @@ it("a source is refused if it would lack the metadata of its decorators, or an i
 it.each([
   [{ build: "tsc && vite build --config vite.web.js" }, "--config vite.web.js"],
   [{ dev: "vite", build: "vite build --mode=web" }, "--mode=web"],
+  [{ client: "vite build --mode prod", server: "vite build --ssr server.js" }, "--mode prod"],
   [{ build: "vite build -c ./vite.config.js --mode production" }, undefined],
   [{ build: "vite build", stage: "vite build -m stage", test: "vitest -c other.js" }, undefined],
 ])("a source is refused if no script builds it plainly: %j", async (scripts, option) => {
@@ -208,6 +212,10 @@ it("an error of the bundle names the line of a TypeScript file", async () => {
     "b.js": "export const present = 1;",
   };
   await expect(print("", "{}", { files })).rejects.toThrow("a.ts:3:10: this cannot be bundled");
+});
+
+it("a page is refused if its `global` would be an empty object", async () => {
+  await expect(print("global.fetch", "{ define: { global: {} } }")).rejects.toThrow("defines global, which the page uses");
 });
 
 it("an alias that is a function is refused", async () => {

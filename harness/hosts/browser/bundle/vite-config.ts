@@ -31,16 +31,23 @@ export function viteFileIn(folder: string): string | undefined {
   return viteConfigIn(folder) ?? (listsVite ? join(folder, "package.json") : undefined);
 }
 
-/** The arguments of each call of Vite in the scripts of the nearest package.json. */
-function viteCallsNear(folder: string): string[] {
-  const scripts: unknown = Reflect.get(new Resolver().manifestAbove(folder) ?? {}, "scripts");
-  return Object.values(scripts ?? {}).flatMap((script) => String(script).match(/(?<=(?:^|[\s"'])vite)(?=\s|$)[^&|;]*/g) ?? []);
-}
+/** The scripts of the nearest package.json. */
+const scriptsNear = (folder: string): object => Object(Reflect.get(new Resolver().manifestAbove(folder) ?? {}, "scripts"));
 
-/** @throws BundleError if the project is only built with another configuration or mode */
-function requirePlainBuild(file: string, calls: readonly string[]): void {
-  const choice = /(?<=\s)(?:--config|-c|--mode|-m)[ =](?!(?:\.\/)?vite\.config\.\w+(?!\S)|production\b)\S+/;
-  const choices = calls.filter((call) => /\sbuild\b/.test(call)).map((call) => choice.exec(call)?.[0]);
+/** The arguments of each call of Vite. */
+const viteCallsIn = (scripts: object): string[] =>
+  Object.values(scripts).flatMap((script) => String(script).match(/(?<=(?:^|[\s"'])vite)(?=\s|$)[^&|;]*/g) ?? []);
+
+/** A project may list Vite only for vitest. */
+const usesOtherBundler = (scripts: object): boolean => "build" in scripts && viteCallsIn(scripts).length === 0;
+
+/** @throws BundleError if the project's pages are only built with another configuration or mode */
+function requirePlainBuild(file: string, scripts: object, mode: Mode): void {
+  const choice = new RegExp(
+    String.raw`(?<=\s)(?:--config|-c|--mode|-m)[ =](?!(?:(?:\./)?vite\.config\.\w+|${mode})(?![^\s"']))\S+`,
+  );
+  const calls = viteCallsIn(scripts).filter((call) => /\sbuild\b/.test(call) && !/\s--ssr\b/.test(call));
+  const choices = calls.map((call) => choice.exec(call)?.[0]);
   if (choices.length === 0 || choices.includes(undefined)) return;
   const advice = "build the app with --sourcemap too, and name the output in `page`";
   throw new BundleError(
@@ -61,9 +68,8 @@ export async function findViteConfig(html: string, mode: Mode): Promise<FoundCon
   const isBeside = folder === dirname(html);
   // Without a configuration, Vite builds only the page beside package.json.
   const file = isBeside ? viteFileIn(folder) : viteConfigIn(folder);
-  const calls = viteCallsNear(folder);
-  // A project may list Vite only for vitest.
-  if (file === undefined || (file.endsWith("package.json") && calls.length === 0)) return {};
+  const scripts = scriptsNear(folder);
+  if (file === undefined || (file.endsWith("package.json") && usesOtherBundler(scripts))) return {};
   reportPaths([file]);
   const settings = await resolveViteSettings(file, mode).catch((error: BundleError) => error);
   if (settings instanceof BundleError) {
@@ -72,7 +78,7 @@ export async function findViteConfig(html: string, mode: Mode): Promise<FoundCon
   }
   const config = { ...settings, file };
   if (!isBeside && !builds(config, html)) return {};
-  requirePlainBuild(file, calls);
+  requirePlainBuild(file, scripts, mode);
   reportPaths(config.files);
   const reader = config.files.find((one) => readsOutside.test(readFileSync(one, "utf8")));
   if (reader !== undefined) reportInputs({ unknown: [`${relative(process.cwd(), reader)} may read files or the environment`] });

@@ -34,7 +34,7 @@ export interface ViteSettings {
    * A variable that the configuration sets in another way has a key such as import.meta.env.VITE_A.
    */
   readonly defined: readonly string[];
-  /** What `define` gives for `global`, if that is a name of the global object or an empty object. It is then not among `defined`. */
+  /** What `define` gives for `global`, if that is a name of the global object. It is then not among `defined`. */
   readonly global?: string;
   /** `find` is a name, or with `flags` a regular expression. */
   readonly aliases: readonly { readonly find: string; readonly flags?: string; readonly replacement: string }[];
@@ -123,7 +123,7 @@ async function readSettings() {
   const define = { ...config.define, ...client.define, ...transform?.define };
   for (const name of variables) define["import.meta.env." + name] = true;
   const ofGlobal = typeof define.global === "string" ? define.global : JSON.stringify(define.global);
-  const global = ["globalThis", "window", "self", "{}"].find((one) => one === ofGlobal);
+  const global = ["globalThis", "window", "self"].find((one) => one === ofGlobal);
   if (global !== undefined) delete define.global;
   return {
     global,
