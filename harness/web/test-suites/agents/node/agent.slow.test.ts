@@ -128,7 +128,7 @@ describe.skipIf(lacks("postgres"))("requests", () => {
     ]);
   });
 
-  it.each(["jest --no-cache --forceExit --bail 1", "vitest run --bail 1"])(
+  it.each(["jest --no-cache --forceExit --bail", "vitest run --bail 1"])(
     "goes on after a disturbed test under %s",
     async (runner) => {
       const run = await race(`node_modules/.bin/${runner} test/as-they-are/bail-`);
