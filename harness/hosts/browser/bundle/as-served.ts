@@ -17,14 +17,12 @@ import type { Metafile } from "esbuild";
 import { toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isInPackage } from "../../nodejs/modules/resolve.ts";
+import type { ImportMap } from "./import-map.ts";
 import { pathOfUrl } from "./urls.ts";
 import { viteFileIn } from "./vite-config.ts";
 
 /** A URL as code or HTML writes it, and the real path of the file that it means. */
 export type Link = readonly [name: string, file: string];
-
-/** By a name, or by the beginning of names with a slash at its end: the path of a URL. Undefined for another origin. */
-export type ImportMap = ReadonlyMap<string, string | undefined>;
 
 export interface LinkedModule {
   readonly needsBundler: boolean;
@@ -45,18 +43,12 @@ function linksOfPattern(pattern: string, importer: string): Link[] {
   return names.sort().map((name) => [name, resolve(dirname(importer), name)]);
 }
 
-/** The longest key of an import map that applies to a name. */
-function keyOf(name: string, importMap: ImportMap): string | undefined {
-  const keys = [...importMap.keys()].filter((key) => key === name || (key.endsWith("/") && name.startsWith(key)));
-  return keys.sort().at(-1);
-}
-
 /** The modules of a bundle, by their real paths. `from`: esbuild's working folder. `namedBy`: the files whose URLs each module makes. */
 export function linkModules(
   { inputs }: Metafile,
   from: string,
   namedBy: ReadonlyMap<string, readonly Link[]>,
-  importMap: ImportMap = new Map(),
+  importMap: ImportMap | undefined,
 ): Map<string, LinkedModule> {
   const modules = new Map<string, LinkedModule>();
   for (const [input, { imports }] of Object.entries(inputs)) {
@@ -67,11 +59,10 @@ export function linkModules(
       if (external === true) links.push(...(isUrl(path) ? linksOfPattern(path, file) : []));
       else if (ownModules.has(original)) continue;
       else if (!isUrl(original)) {
-        const key = keyOf(original, importMap);
+        const mapped = importMap?.find(original);
         // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
-        if (key === undefined) needsBundler ||= kind === "import-statement";
-        else if (importMap.get(key) !== undefined)
-          links.push([importMap.get(key) + original.slice(key.length), resolve(from, path)]);
+        if (mapped === undefined) needsBundler ||= kind === "import-statement";
+        else if (mapped.pathname !== undefined) links.push([mapped.pathname, resolve(from, path)]);
       }
       // A browser can import JSON with an attribute.
       else if (kind !== "require-call" && attributes === undefined) {
@@ -79,8 +70,8 @@ export function linkModules(
         links.push([original, resolve(from, path)]);
       }
     }
-    // An import map may name another copy of a package than the installed one.
-    modules.set(file, { needsBundler: needsBundler && !(importMap.size > 0 && isInPackage(file)), links });
+    // An installed package stands for the copy that an import map names on another origin.
+    modules.set(file, { needsBundler: needsBundler && !(importMap?.isEmpty === false && isInPackage(file)), links });
   }
   return modules;
 }

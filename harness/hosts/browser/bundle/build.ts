@@ -42,7 +42,6 @@ export interface ScriptOptions extends ImportOptions {
   readonly globals: readonly string[];
   /** A condition of the `exports` of packages. */
   readonly mode: Mode;
-  readonly isWorker?: boolean;
 }
 
 export interface ScriptBundle extends Bundle {
@@ -114,11 +113,12 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const [root, from, html] = [realpathSync.native(given.root), realpathSync.native(given.from), given.html];
   const script = isAbsolute(entry) && existsSync(entry) ? realpathSync.native(entry) : entry;
   const options = { ...given, root, from, site: html?.site ?? siteOfScript(script, from, root) };
-  const named = new NamedScripts(html?.base ?? "/", [...options.site.served, options.site.top]);
-  const { program, code, hash, modules, entry: file, nodeUse } = await bundleOne(entry, options, named);
+  const [base, rootBase] = [html?.base ?? "/", html?.rootBase];
+  const bases = [base, rootBase ?? base, html?.isAtTop ? "/" : base];
+  const named = new NamedScripts([...new Set(bases)], [...options.site.served, options.site.top]);
+  const { program, code, hash, modules, namedFiles, entry: file, nodeUse } = await bundleOne(entry, options, named);
   const config = html?.config;
   const [envPrefixes, variables] = [config?.envPrefixes ?? defaultEnvPrefixes, new Set<string>()];
-  const rootBase = html?.rootBase;
   const check = async (code: string, worker?: string): Promise<void> => {
     if (config === undefined) return;
     await checkConstants(config, code, worker);
@@ -131,10 +131,11 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const isChunk = (url: string, file: string): boolean =>
     html !== undefined && modules.has(file) && url !== urlOfFile(file, root);
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
-  const allModules = new Map(modules);
+  const [allModules, allNamed] = [new Map(modules), [...namedFiles]];
   const bundleWorker = async (file: string): Promise<WorkerBundle> => {
     const bundled = await bundleOne(file, ofWorker, named);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
+    allNamed.push(...bundled.namedFiles);
     return {
       ...bundled,
       codeHash: await hashOfCode(bundled.code, bundled.paths),
@@ -149,7 +150,9 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   // Below `rootBase`, the page's own folder is served as a part of the root.
   const served = options.site.served.filter((folder) => rootBase === undefined || folder !== dirname(html!.file));
   const folders = served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
-  const site = { base: named.base, rootBase, folders, urls };
+  const isSource = html !== undefined && urls === undefined;
+  const emitted = isSource ? [...new Set(allNamed)].map((one) => toSimulatedPath(one, root)).sort() : undefined;
+  const site = { base, rootBase, folders, urls, emitted };
   const name = joinHash(hash, [
     ...Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`),
     ...(html === undefined ? [] : textsOf(html)),
@@ -164,7 +167,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     env: {
       prefixes: envPrefixes,
       defined: [...variables].sort(),
-      base: config && baseVariableOf(config, rootBase ?? named.base),
+      base: config && baseVariableOf(config, rootBase ?? base),
     },
   };
 }

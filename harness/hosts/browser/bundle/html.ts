@@ -9,13 +9,13 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import { type DefaultTreeAdapterTypes, parse } from "parse5";
-import { orElse } from "../../../text/or-else.ts";
 import { reportPaths } from "../../common/inputs.ts";
 import { decodeText } from "../../common/variables.ts";
 import { BundleError, type PackedDocument } from "../../nodejs/modules/bundle.ts";
 import { isScriptType } from "../dom/limits.ts";
-import type { ImportMap, Link } from "./as-served.ts";
+import type { Link } from "./as-served.ts";
 import { mapBeside } from "./built-maps.ts";
+import { ImportMap } from "./import-map.ts";
 import type { Mode } from "./project.ts";
 import { type Site, siteOfHtml } from "./site.ts";
 import { type FoundConfig, findViteConfig } from "./vite-config.ts";
@@ -38,6 +38,8 @@ export interface HtmlPage extends FoundConfig {
   readonly base: string;
   /** For a page in a subfolder of its project, whose `base` ends with that subfolder: the path of the URL of the project's root. */
   readonly rootBase: string | undefined;
+  /** Whether the site's files are known to be at the top of the origin, so that a deeper `base` is only a route of the app. */
+  readonly isAtTop: boolean;
   readonly site: Site;
 }
 
@@ -75,16 +77,8 @@ function baseUrlOf(document: DefaultTreeAdapterTypes.Document, file: string, url
     : refuse(`one that leads to ${folder}`, "begin the `url` with that folder");
 }
 
-/** A browser ignores a map that is not valid. `url`: that of the page. */
-function readImportMap(text: string, url: string): ImportMap {
-  const entries = orElse(() => Object.entries(JSON.parse(text).imports), []);
-  const pathOf = (target: URL | null): string | undefined =>
-    target?.origin === new URL(url).origin ? target.pathname : undefined;
-  return new Map(entries.map(([name, target]) => [name, pathOf(URL.parse(String(target), url))]));
-}
-
-/** The file of a script element. `path`: that of the URL which `src` leads to. */
-function findScript(
+/** The file of a script element, or of an entry of an import map. `path`: that of the URL which `src` leads to. */
+export function findScript(
   src: string,
   path: string,
   { file, base, site }: Pick<HtmlPage, "file" | "base" | "site">,
@@ -95,6 +89,54 @@ function findScript(
   // A URL cannot lead above the top of the site, but a server may serve a folder above that of the page.
   const above = /^(?:\.\/)?\.\.\//.test(src) ? [join(dirname(file), unescapeUrl(src.replace(/[?#].*/, "")))] : [];
   return [...inSite, ...above].find(isFile);
+}
+
+/** Reads the script elements of a page. `url`: its base URL. @throws BundleError */
+function readScripts(
+  document: DefaultTreeAdapterTypes.Document,
+  url: string,
+  page: Pick<HtmlPage, "file" | "base" | "rootBase" | "site">,
+) {
+  const { file, base, rootBase } = page;
+  const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
+  const importMap = new ImportMap(url);
+  let hasScriptAtTop = false;
+  for (const { attrs, childNodes, sourceCodeLocation } of elementsIn(document, "script")) {
+    const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
+    const content = (childNodes[0] as { value?: string } | undefined)?.value ?? "";
+    if (type === "importmap") importMap.add(content);
+    if (!isScriptType(type) || nomodule !== undefined) continue;
+    const line = sourceCodeLocation!.startTag!.endLine;
+    if (src === undefined) {
+      const text = "\n".repeat(line - 1) + content;
+      if (type !== "module") scripts.push({ text, file });
+      else {
+        starts.push([new URL(url).pathname, `${file}?script=${inline.size}`]);
+        inline.set(`?script=${inline.size}`, text);
+      }
+      continue;
+    }
+    const address = URL.canParse(src, url) ? new URL(src, url) : undefined;
+    if (address?.origin !== new URL(url).origin) {
+      scripts.push({ url: src });
+      continue;
+    }
+    const found = findScript(src, unescapeUrl(address.pathname), page);
+    if (found === undefined && type === "module") {
+      const advice =
+        'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"; for a page in a subfolder of a build, name its source, or build with `--base ./`';
+      throw new BundleError(`${relative(process.cwd(), file)}:${line}: there is no file for the script "${src}"; ${advice}`);
+    }
+    hasScriptAtTop ||= found !== undefined && /^\/(?!\/)/.test(src) && !src.startsWith(rootBase ?? base);
+    // The app's server may generate a classic script.
+    if (found === undefined) scripts.push({ url: src });
+    else if (type === "module") starts.push([address.pathname, realpathSync.native(found)]);
+    else {
+      reportPaths([found]);
+      scripts.push({ text: decodeText(readFileSync(found)), file: found, map: mapBeside(found) });
+    }
+  }
+  return { starts, inline, scripts, importMap, hasScriptAtTop };
 }
 
 /** `files`: what the role lists, of which one is HTML. `ownUrl`: that of the page. @throws BundleError */
@@ -114,43 +156,9 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string, mod
   const document = parse(html, { sourceCodeLocationInfo: true });
   const baseUrl = baseUrlOf(document, file, ownUrl, site);
   const url = baseUrl ?? ownUrl;
-  const { origin, pathname: base } = new URL(".", url);
-  const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
-  const importMap = new Map<string, string | undefined>();
-  for (const { attrs, childNodes, sourceCodeLocation } of elementsIn(document, "script")) {
-    const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
-    const content = (childNodes[0] as { value?: string } | undefined)?.value ?? "";
-    if (type === "importmap") for (const [name, target] of readImportMap(content, url)) importMap.getOrInsert(name, target);
-    if (!isScriptType(type) || nomodule !== undefined) continue;
-    const line = sourceCodeLocation!.startTag!.endLine;
-    if (src === undefined) {
-      const text = "\n".repeat(line - 1) + content;
-      if (type !== "module") scripts.push({ text, file });
-      else {
-        starts.push([new URL(url).pathname, `${file}?script=${inline.size}`]);
-        inline.set(`?script=${inline.size}`, text);
-      }
-      continue;
-    }
-    const address = URL.canParse(src, url) ? new URL(src, url) : undefined;
-    if (address?.origin !== origin) {
-      scripts.push({ url: src });
-      continue;
-    }
-    const found = findScript(src, unescapeUrl(address.pathname), { file, base, site });
-    if (found === undefined && type === "module") {
-      const advice =
-        'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"; for a page in a subfolder of a build, name its source, or build with `--base ./`';
-      throw new BundleError(`${relative(process.cwd(), file)}:${line}: there is no file for the script "${src}"; ${advice}`);
-    }
-    // The app's server may generate a classic script.
-    if (found === undefined) scripts.push({ url: src });
-    else if (type === "module") starts.push([address.pathname, realpathSync.native(found)]);
-    else {
-      reportPaths([found]);
-      scripts.push({ text: decodeText(readFileSync(found)), file: found, map: mapBeside(found) });
-    }
-  }
+  const base = new URL(".", url).pathname;
+  const rootBase = rootBaseOf(file, site.top, base);
+  const { starts, inline, scripts, importMap, hasScriptAtTop } = readScripts(document, url, { file, base, rootBase, site });
   const modules = starts.map(([, one]) => one);
   const main = modules.find((one) => !one.startsWith(file));
   return {
@@ -162,7 +170,8 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string, mod
     main,
     inline,
     base,
-    rootBase: rootBaseOf(file, site.top, base),
+    rootBase,
+    isAtTop: vite.config === undefined ? hasScriptAtTop : vite.config.base === "/",
     ...vite,
     site,
   };

@@ -1,14 +1,15 @@
-/** Resolves the imports of a page where that differs from esbuild: substitutes, Vite's aliases, seedquake's own modules, and packages that are missing. */
+/** Resolves the imports of a page where that differs from esbuild: substitutes, import maps, Vite's aliases, seedquake's own modules, and packages that are missing. */
 
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
+import { unescape as unescapeUrl } from "node:querystring";
 import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild, ResolveResult } from "esbuild";
 import escapeRegExp from "escape-string-regexp";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isPath, Resolver } from "../../nodejs/modules/resolve.ts";
-import type { HtmlPage } from "./html.ts";
+import { findScript, type HtmlPage } from "./html.ts";
 import { helpers } from "./script.ts";
 import type { Site } from "./site.ts";
 import type { ViteSettings } from "./vite-settings.ts";
@@ -40,6 +41,7 @@ export interface ImportOptions {
   readonly site: Site;
   /** Set for a page that is an HTML file. */
   readonly html?: HtmlPage;
+  readonly isWorker?: boolean;
   /** By the name of a package or the real path of a file: the path or the package that is loaded in its place. */
   readonly replace: Readonly<Record<string, string>>;
 }
@@ -93,6 +95,8 @@ class Imports {
     if (ownModules.has(name)) return { path: ownModules.get(name)! };
     const byName = await this.substituteFor(name, importer);
     if (byName !== undefined) return byName;
+    const mapped = this.mappedFile(name, importer, kind);
+    if (mapped !== undefined) return (await this.substituteFor(mapped, importer)) ?? { path: mapped };
     const { aliases = [], dedupe = [], root = resolveDir } = this.options.html?.config ?? {};
     const target = withAlias(name, aliases);
     const own = await this.ask(target, resolveDir, kind);
@@ -109,6 +113,24 @@ class Imports {
       if (errors.length === 0) return (await this.substituteFor(path, importer)) ?? { path, suffix };
     }
     return { path: name, namespace: missingNamespace };
+  }
+
+  /** The site's own copy of a package, if the import map names one. Vite ignores the map. @throws BundleError */
+  private mappedFile(name: string, importer: string, kind: OnResolveArgs["kind"]): string | undefined {
+    const { html, isWorker } = this.options;
+    if (html === undefined || html.config !== undefined || isPath(name) || kind === "require-call") return undefined;
+    const { src, pathname } = html.importMap.find(name) ?? {};
+    if (src === undefined) return undefined;
+    const refuse = (file: string, problem: string): never => {
+      throw new BundleError(`${relative(process.cwd(), file)}: ${problem}`);
+    };
+    if (isWorker) refuse(importer, `a worker imports "${name}", but an import map applies only to its page; import the URL`);
+    if (pathname === undefined) return undefined;
+    const advice = `copy the file there; if your server takes it from the installed package, give the role \`replace: { "${name}": "${name}" }\``;
+    const file = findScript(src, unescapeUrl(pathname), html);
+    return realpathSync.native(
+      file ?? refuse(html.file, `the import map leads "${name}" to "${src}", which has no file; ${advice}`),
+    );
   }
 
   private ask(name: string, resolveDir: string, kind: OnResolveArgs["kind"]): Promise<ResolveResult> {

@@ -59,6 +59,6 @@ export function pathsAt(packed: PackedProgram, pathname: string): string[] {
 }
 
 /** For a message: the first folder whose files are served. An absolute path would differ between machines. */
-export function publicFolderOf({ entry }: PackedProgram): string {
-  return `the folder public beside ${basename(entry)}`;
+export function publicFolderOf({ entry, site }: PackedProgram): string {
+  return `the folder public beside ${basename(entry)}, which is served at ${site?.rootBase ?? site?.base ?? "/"}`;
 }

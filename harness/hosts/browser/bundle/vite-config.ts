@@ -41,13 +41,21 @@ const viteCallsIn = (scripts: object): string[] =>
 /** A project may list Vite only for vitest. */
 const usesOtherBundler = (scripts: object): boolean => "build" in scripts && viteCallsIn(scripts).length === 0;
 
+const buildCallsIn = (scripts: object): string[] =>
+  viteCallsIn(scripts).filter((call) => /\sbuild\b/.test(call) && !/\s--ssr\b/.test(call));
+
+/** The `--base` of the first build, if all builds have that option. */
+function baseInScripts(scripts: object): string | undefined {
+  const bases = buildCallsIn(scripts).map((call) => /\s--base[ =]["']?([^\s"']*)/.exec(call)?.[1]);
+  return bases.includes(undefined) ? undefined : bases[0]?.replace(/^(?:\..*)?$/, "./");
+}
+
 /** @throws BundleError if the project's pages are only built with another configuration or mode */
 function requirePlainBuild(file: string, scripts: object, mode: Mode): void {
   const choice = new RegExp(
     String.raw`(?<=\s)(?:--config|-c|--mode|-m)[ =](?!(?:(?:\./)?vite\.config\.\w+|${mode})(?![^\s"']))\S+`,
   );
-  const calls = viteCallsIn(scripts).filter((call) => /\sbuild\b/.test(call) && !/\s--ssr\b/.test(call));
-  const choices = calls.map((call) => choice.exec(call)?.[0]);
+  const choices = buildCallsIn(scripts).map((call) => choice.exec(call)?.[0]);
   if (choices.length === 0 || choices.includes(undefined)) return;
   const advice = "build the app with --sourcemap too, and name the output in `page`";
   throw new BundleError(
@@ -76,7 +84,7 @@ export async function findViteConfig(html: string, mode: Mode): Promise<FoundCon
     if (isBeside) throw settings;
     return { configError: settings };
   }
-  const config = { ...settings, file };
+  const config = { ...settings, base: baseInScripts(scripts) ?? settings.base, file };
   if (!isBeside && !builds(config, html)) return {};
   requirePlainBuild(file, scripts, mode);
   reportPaths(config.files);

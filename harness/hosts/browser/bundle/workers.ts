@@ -19,13 +19,13 @@ import { isScript, pathOfUrl, urlPathOf } from "./urls.ts";
 
 /** By the path of a URL: the file. */
 export class NamedScripts extends Map<string, string> {
-  /** The path at which the site's `folders` are served. */
-  readonly base: string;
+  /** The paths at which the site's `folders` are served, the longest first. A relative name begins at the first. */
+  readonly bases: readonly string[];
   readonly folders: readonly string[];
 
-  constructor(base: string, folders: readonly string[]) {
+  constructor(bases: readonly string[], folders: readonly string[]) {
     super();
-    this.base = base;
+    this.bases = bases;
     this.folders = folders;
   }
 }
@@ -73,9 +73,9 @@ export function findNamedScripts(text: string, file: string, root: string, found
     if (script) found.set(url, script);
   };
   const addOfSite = (name: string): void =>
-    add(name, found.base, (url) => {
-      const path = url.startsWith(found.base) ? url.slice(found.base.length) : url;
-      return firstFile(found.folders.map((folder) => join(folder, path)));
+    add(name, found.bases[0]!, (url) => {
+      const paths = found.bases.filter((base) => url.startsWith(base)).map((base) => url.slice(base.length));
+      return firstFile(paths.flatMap((path) => found.folders.map((folder) => join(folder, path))));
     });
   const addBeside = (name: string): void => add(name, urlOfFile(file, root), () => fileBeside(file, name));
   for (const name of namesOfUrls(text).filter(isScript)) (name.startsWith("/") ? addOfSite : addBeside)(name);

@@ -194,6 +194,8 @@ describe("a file beside a module of an HTML page", () => {
       "dist/index.html": `<script type="importmap">${JSON.stringify({ imports })}</script><script type="module" src="/page.js"></script>`,
       "dist/page.js": `import "${name}"; console.log(import.meta.url);`,
       "vite.config.js": "export default {};",
+      "dist/vendor/lib.js": "console.log(import.meta.url);",
+      "dist/vendor/index.js": "console.log(import.meta.url);",
       "node_modules/lib/index.js": "console.log(import.meta.url);",
     };
     const { lines } = await runPage({ page: "", role: { page: "./dist/index.html" }, files });

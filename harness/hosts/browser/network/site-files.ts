@@ -6,7 +6,7 @@
  */
 
 import { join } from "node:path";
-import { dirname, extname, relative } from "node:path/posix";
+import { basename, dirname, extname, relative } from "node:path/posix";
 import { type AppProcess, outsideProcess } from "../../nodejs/app-process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
 import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
@@ -99,7 +99,34 @@ export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer |
   if (site === undefined || url.origin !== scope.url.origin) return undefined;
   const open = pageVersion === undefined ? (site.requesters.get(url.pathname) ?? []) : [pageVersion];
   const served = (open.length > 0 ? open : [site.code]).map((code) => site.deployment.find(code, url, findFile));
-  return served.find((one) => one !== undefined)?.found.bytes;
+  const found = served.find((one) => one !== undefined)?.found;
+  if (found !== undefined && served.includes(undefined)) {
+    const problem = `a service worker fetches ${url.pathname} by its URL while tabs of two versions wait for it, and one version has no such file`;
+    notice("missing-file", `${problem}; restore the file, or fetch the event's request`, undefined, { place: found.path });
+  }
+  return found?.bytes;
+}
+
+/** Whether a build of this version would have the file at a module URL. In code, a TypeScript file may be named with .js. */
+function isEmitted({ packed }: Code, pathname: string): true | undefined {
+  const path = pathOfUrl(pathname)!;
+  return [path, path.replace(/js$/, "ts")].some((one) => packed.site?.emitted?.includes(one) ?? true) || undefined;
+}
+
+/**
+ * Observes a request for a file beside a module that would fail in a build. A bundler copies only the files whose URLs it finds in the
+ * code, and renames them, so a relative URL never leads to one. `given`: the URL as the code has written it.
+ */
+export function checkBuildHas(scope: Scope, url: URL, given: string): void {
+  const site = sites.get(scope.app);
+  if (site?.code.packed.site?.emitted === undefined || pathOf(scope, url) === undefined) return;
+  const { code, deployment } = site;
+  const isRelative = !given.startsWith("/") && !URL.canParse(given);
+  if (!isRelative && deployment.find(code, url, isEmitted) !== undefined) return;
+  const path = pathOfUrl(deployment.withoutHash(url).pathname)!;
+  const problem = `the page requests ${path.slice("/app/".length)} by a URL that a bundler does not follow, so a build would lack that file`;
+  const advice = `write new URL("./${basename(path)}", import.meta.url), move the file to public, or test the build`;
+  notice("missing-file", `${problem}; ${advice}`, site.lines.get(url.pathname), { place: path });
 }
 
 /**
@@ -109,10 +136,13 @@ export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer |
  */
 export function urlOfRequest(scope: Scope, given: string): URL {
   const url = new URL(given, scope.baseUrl);
-  const isNearScript = [url, scope.url].every(({ pathname }) => pathname.startsWith(reservedPrefix));
   const site = sites.get(scope.app);
-  if (!isNearScript || site === undefined || site.lines.has(url.pathname)) return url;
-  if ((siteFileAt(scope, url) ?? site.deployment.find(site.code, url, siteScriptAt)) !== undefined) return url;
+  if (site === undefined || !url.pathname.startsWith(reservedPrefix)) return url;
+  if ((siteFileAt(scope, url) ?? site.deployment.find(site.code, url, siteScriptAt)) !== undefined) {
+    checkBuildHas(scope, url, given);
+    return url;
+  }
+  if (!scope.url.pathname.startsWith(reservedPrefix) || site.lines.has(url.pathname)) return url;
   const name = relative(dirname(scope.url.pathname), url.pathname) + (url.pathname.endsWith("/") ? "/" : "");
   const below = (base: string): URL => new URL(`${base}assets/${name}${url.search}${url.hash}`, url);
   // The folder of the page's URL may be the base of the app, or only a route of it.

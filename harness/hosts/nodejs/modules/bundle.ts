@@ -61,6 +61,8 @@ export interface PackedSite {
   readonly folders: readonly string[];
   /** Set for a page that needs no bundler. By the path of each module, and of each file that a module names: the path of its URL. */
   readonly urls?: Readonly<Record<string, string>> | undefined;
+  /** Set for an HTML page that needs a bundler: the paths of the files whose URLs a bundler finds in the code, and which it so puts into a build. */
+  readonly emitted?: readonly string[] | undefined;
 }
 
 export interface PackedDocument {

@@ -152,20 +152,23 @@ test.each([
   ["event.request.clone()", 950],
   ["new Request(event.request)", 950],
 ])("a new worker that fetches %s gets a deleted file for an old tab, but not for a new tab", async (argument, delayMs) => {
-  const { lines } = await runWithDeletedFile(
+  const { lines, run } = await runWithDeletedFile(
     `new Promise((done) => setTimeout(done, ${delayMs})).then(() => fetch(${argument}))`,
   );
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
   expect(lines("tab").slice(0, 6).join(" ")).toMatch(/^(old )+(missing ?){3,}$/);
+  expect(run.verdict).toBe("valid");
 });
 
 test("an old tab gets a deleted file that the worker fetches in the listener of another event", async () => {
-  const { lines } = await runWithDeletedFile(`new Promise((done) => {
+  const { lines, run } = await runWithDeletedFile(`new Promise((done) => {
     const { port1, port2 } = new MessageChannel();
     port1.onmessage = () => done(fetch(event.request.url));
     setTimeout(() => port2.postMessage(0), 950);
   })`);
   expect(lines("admin").slice(0, 7)).toEqual(Array(7).fill("old"));
+  // The new tab waits at the same time, so it gets the file too.
+  expect(run.unknown).toContain("fetches /gone.txt by its URL while tabs of two versions wait for it");
 });
 
 test.each(["key", "key.url"])(

@@ -1,0 +1,93 @@
+/** Mistakes in the packaging of a page, with which it would fail in a browser. */
+
+import { describe, expect, it } from "vitest";
+import { runPage } from "../testing/pages.ts";
+
+const html = (src) => `<script type="module" src="${src}"></script>`;
+const vite = (config = {}) => ({ "index.html": html("/page.js"), "vite.config.js": `export default ${JSON.stringify(config)};` });
+const withScripts = (scripts) => ({ ...vite(), "package.json": JSON.stringify({ type: "module", scripts }) });
+
+describe("a service worker's script, for a page in the folder /todo/", () => {
+  it.each([
+    ["/sw.js", { "index.html": html("/todo/page.js") }, "unknown"],
+    ["/sw.js", { "index.html": html("./page.js") }, "unknown"],
+    ["/sw.js", vite({ base: "/todo/" }), "unknown"],
+    ["/sw.js", vite({ base: "./" }), "unknown"],
+    ["/sw.js", withScripts({ build: "vite build --base=/todo/" }), "unknown"],
+    ["/sw.js", withScripts({ build: "vite build", pages: "vite build --base /todo/" }), "valid"],
+    ["/sw.js", vite(), "valid"],
+    ["/sw.js", { "index.html": html("/page.js") }, "valid"],
+    ["/todo/sw.js", { "index.html": html("/todo/page.js") }, "valid"],
+    ["sw.js", vite({ base: "/todo/" }), "valid"],
+  ])("%s with %j is %s", async (name, more, verdict) => {
+    const files = { "public/sw.js": 'console.log("runs");', ...more };
+    const role = { page: "./index.html", url: "https://app.test/todo/" };
+    const { run, lines } = await runPage({ page: `navigator.serviceWorker.register("${name}");`, role, files });
+    expect([run.verdict, ...lines("tab")]).toEqual(verdict === "valid" ? ["valid", "runs"] : ["unknown"]);
+    if (verdict === "unknown") expect(run.unknown).toContain("which is served at /todo/");
+  });
+});
+
+describe("a package that an import map leads to a folder of the site", () => {
+  const code = (name) =>
+    `const { status } = await fetch(new URL("./data.bin", import.meta.url)); console.log("${name}", status);`;
+  const common = {
+    "index.html": `<script type="importmap">{ "imports": { "lib": "./vendor/lib.js" } }</script>${html("./page.js")}`,
+    "node_modules/lib/index.js": code("installed"),
+    "node_modules/lib/data.bin": "",
+  };
+  const server = 'import { createServer } from "node:http"; createServer((_, reply) => reply.writeHead(404).end()).listen(80);';
+  const page = 'setTimeout(() => import("lib"), 500);';
+  const run = (files, role = {}, script = page) =>
+    runPage({ page: script, server, role: { page: "./index.html", ...role }, files: { ...common, ...files } });
+
+  it("has only the code and the files that are in that folder", async () => {
+    const copy = { "vendor/lib.js": code("copy") };
+    expect((await run(copy)).lines("tab")).toEqual(["copy 404"]);
+    expect((await run({ ...copy, "vendor/data.bin": "" })).lines("tab")).toEqual(["copy 200"]);
+  });
+
+  it("is refused if its file is missing, unless the role names the installed package", async () => {
+    await expect(run({})).rejects.toThrow('index.html: the import map leads "lib" to "./vendor/lib.js", which has no file');
+    expect((await run({}, { replace: { lib: "lib" } })).lines("tab")).toEqual(["installed 200"]);
+  });
+
+  it("is the installed one for Vite", async () => {
+    expect((await run({ "vite.config.js": "export default {};" })).lines("tab")).toEqual(["installed 200"]);
+  });
+
+  it("is not found by a worker", async () => {
+    const files = { "vendor/lib.js": "", "task.js": 'import "lib";' };
+    const result = await run(files, {}, 'new Worker("./task.js", { type: "module" });');
+    expect(result.run.unknown).toContain('task.js: a worker imports "lib", but an import map applies only to its page');
+  });
+});
+
+describe("a file beside the worker of a source", () => {
+  const start = 'const worker = new Worker(new URL("./src/task.js", import.meta.url));';
+  const run = (task, page) =>
+    runPage({
+      page: `${start} ${page}`,
+      role: { page: "./index.html" },
+      files: { ...vite(), "src/task.js": task, "src/other.js": "" },
+    });
+
+  it.each([
+    ['new Worker("./other.js");', ""],
+    ['importScripts("other.js");', ""],
+    ['fetch("./other.js");', 'console.log(new URL("./src/other.js", import.meta.url));'],
+    ['new Worker(new URL("./other.js", location.href));', ""],
+    ["", 'fetch(new URL(location.hash + "src/other.js", import.meta.url));'],
+    ["", 'navigator.serviceWorker.register(new URL(location.hash + "src/other.js", import.meta.url));'],
+  ])("costs the run its verdict if a build would not have it at that URL: %s %s", async (task, page) => {
+    expect((await run(task, page)).run.unknown).toContain("requests src/other.js by a URL that a bundler does not follow");
+  });
+
+  it.each([
+    ['new Worker(new URL("./other.js", import.meta.url));', ""],
+    ["onmessage = ({ data }) => importScripts(data);", 'import url from "./src/other.js?url"; worker.postMessage(url);'],
+    ['if (self.name === "") new Worker(location.href, { name: "second" });', ""],
+  ])("is found by a URL that a bundler has made: %s %s", async (task, page) => {
+    expect((await run(task, page)).run.verdict).toBe("valid");
+  });
+});
