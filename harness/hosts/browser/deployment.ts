@@ -4,8 +4,9 @@
  * A web server has one version, which here is the version of the page of its origin that has loaded last. So an old tab or an old service
  * worker gets the new /config.json. Many deployments keep their earlier files, so a file that only one version has is served too.
  *
- * A bundler puts a hash of the contents into the name of a file beside a module. In an upgrade, a module URL gets such a hash too: data.txt
- * becomes data-1f0c3b7a.txt. That URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's
+ * A bundler puts a hash of the contents into the name of a file beside a module. In an upgrade, and always in an HTML source, a module
+ * URL gets such a hash too: data.txt becomes data-1f0c3b7a.txt.
+ * That URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's
  * script covers its imports, and the files that it names. A module URL that the page composes itself has no hash, and the page gets that
  * file from its own version.
  *
@@ -87,7 +88,8 @@ export class Deployment {
 
   /** The path of the URL that the code of `version` gets for a file that it names by a module URL. Any other URL keeps its path. */
   publish(version: Code, { origin, pathname }: URL): string {
-    const own = this.isUpgrade && pathOfUrl(pathname) !== undefined ? hashOfFile(version, pathname) : undefined;
+    const isHashed = this.isUpgrade || version.packed.site?.build !== undefined;
+    const own = isHashed && pathOfUrl(pathname) !== undefined ? hashOfFile(version, pathname) : undefined;
     if (own === undefined) return pathname;
     const hashed = pathname.replace(/(?:\.[^./]*)?$/, `-${own}$&`);
     const file = this.sites.get(origin)!.hashed.getOrInsertComputed(hashed, () => ({ plain: pathname, versions: new Set() }));

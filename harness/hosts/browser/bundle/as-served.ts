@@ -11,10 +11,10 @@
  */
 
 import { globSync } from "node:fs";
-import { basename, dirname, resolve, sep } from "node:path";
+import { basename, dirname, relative, resolve, sep } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import type { Metafile } from "esbuild";
-import { toSimulatedPath } from "../../nodejs/modules/bundle.ts";
+import { BundleError, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isInPackage } from "../../nodejs/modules/resolve.ts";
 import type { ImportMap } from "./import-map.ts";
@@ -26,6 +26,8 @@ export type Link = readonly [name: string, file: string];
 
 export interface LinkedModule {
   readonly needsBundler: boolean;
+  /** In a page with an import map: a package that the module imports, and that the map lacks. */
+  readonly unmapped: string | undefined;
   /** Its imports, and the files whose URLs it makes. */
   readonly links: readonly Link[];
 }
@@ -55,14 +57,15 @@ export function linkModules(
     const file = resolve(from, input);
     const links = [...(namedBy.get(file) ?? [])];
     let needsBundler = !isForBrowsers(file);
+    let unmapped: string | undefined;
     for (const { kind, path, original = path, external, with: attributes } of imports) {
       if (external === true) links.push(...(isUrl(path) ? linksOfPattern(path, file) : []));
       else if (ownModules.has(original)) continue;
       else if (!isUrl(original)) {
-        const mapped = importMap?.find(original);
+        const mapped = importMap?.find(original, file);
         // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
-        if (mapped === undefined) needsBundler ||= kind === "import-statement";
-        else if (mapped.pathname !== undefined) links.push([mapped.pathname, resolve(from, path)]);
+        if (mapped === undefined && kind === "import-statement") unmapped ??= original;
+        if (mapped?.pathname !== undefined) links.push([mapped.pathname, resolve(from, path)]);
       }
       // A browser can import JSON with an attribute.
       else if (kind !== "require-call" && attributes === undefined) {
@@ -70,8 +73,10 @@ export function linkModules(
         links.push([original, resolve(from, path)]);
       }
     }
-    // An installed package stands for the copy that an import map names on another origin.
-    modules.set(file, { needsBundler: needsBundler && !(importMap?.isEmpty === false && isInPackage(file)), links });
+    if (importMap?.isEmpty !== false)
+      modules.set(file, { needsBundler: needsBundler || unmapped !== undefined, unmapped: undefined, links });
+    // The role's `replace` may put an installed package in the place of the copy that the import map names.
+    else modules.set(file, { needsBundler: needsBundler && !isInPackage(file), unmapped, links });
   }
   return modules;
 }
@@ -95,9 +100,22 @@ function isInViteProject(html: string, files: Iterable<string>): boolean {
   return [dirname(html), top].some((folder) => viteFileIn(folder) !== undefined);
 }
 
+/** @throws BundleError for a module that imports a package which the page's import map lacks */
+function checkMapped(urls: ReadonlyMap<string, string>, modules: ReadonlyMap<string, LinkedModule>): void {
+  for (const [file, pathname] of urls) {
+    const name = modules.get(file)?.unmapped;
+    // An installed package at another URL only stands for a copy, which may have other imports.
+    if (name === undefined || (isInPackage(file) && !isInPackage(pathname))) continue;
+    const problem = `imports "${name}", which a browser would not find through the page's import map`;
+    const advice = "add the name to the map, or import a URL in a worker; if a bundler builds the page, test the build";
+    throw new BundleError(`${relative(process.cwd(), withoutQuery(file))} ${problem}; ${advice}`);
+  }
+}
+
 /**
  * By their simulated paths: the paths of the URLs of the files of a page that is served as it is. Undefined for a source.
  * `scripts`: the files that the page may run as workers, by the paths of their URLs.
+ * @throws BundleError
  */
 export function urlsOfPage(
   html: { readonly file: string; readonly starts: readonly Link[] },
@@ -114,6 +132,7 @@ export function urlsOfPage(
     )
   )
     return undefined;
+  checkMapped(ofPage, modules);
   // Any string may look like the site URL of a script, so such a script does not make the page a source.
   const inSite = [...scripts].filter(([pathname]) => pathOfUrl(pathname) === undefined).sort();
   const ofWorkers = inSite.flatMap((link) => [...(urlsAsServed([link], modules) ?? [])]);

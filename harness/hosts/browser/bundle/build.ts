@@ -22,6 +22,7 @@ import type { NodeUse } from "../../nodejs/modules/node-use.ts";
 import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts";
 import { linkModules, urlsOfPage } from "./as-served.ts";
+import { describeBuild } from "./build-files.ts";
 import { hasOwnMap } from "./built-maps.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
@@ -114,9 +115,8 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const script = isAbsolute(entry) && existsSync(entry) ? realpathSync.native(entry) : entry;
   const options = { ...given, root, from, site: html?.site ?? siteOfScript(script, from, root) };
   const [base, rootBase] = [html?.base ?? "/", html?.rootBase];
-  const bases = [base, rootBase ?? base, html?.isAtTop ? "/" : base];
-  const named = new NamedScripts([...new Set(bases)], [...options.site.served, options.site.top]);
-  const { program, code, hash, modules, namedFiles, entry: file, nodeUse } = await bundleOne(entry, options, named);
+  const named = new NamedScripts(base, rootBase ?? base, [...options.site.served, options.site.top]);
+  const { program, code, hash, modules, namedBy, entry: file, nodeUse } = await bundleOne(entry, options, named);
   const config = html?.config;
   const [envPrefixes, variables] = [config?.envPrefixes ?? defaultEnvPrefixes, new Set<string>()];
   const check = async (code: string, worker?: string): Promise<void> => {
@@ -131,11 +131,11 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const isChunk = (url: string, file: string): boolean =>
     html !== undefined && modules.has(file) && url !== urlOfFile(file, root);
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
-  const [allModules, allNamed] = [new Map(modules), [...namedFiles]];
+  const [allModules, allNamed] = [new Map(modules), [...namedBy]];
   const bundleWorker = async (file: string): Promise<WorkerBundle> => {
     const bundled = await bundleOne(file, ofWorker, named);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
-    allNamed.push(...bundled.namedFiles);
+    allNamed.push(...bundled.namedBy);
     return {
       ...bundled,
       codeHash: await hashOfCode(bundled.code, bundled.paths),
@@ -148,11 +148,12 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   if (html?.configError !== undefined && html.starts.length > 0 && (urls === undefined || !hasOwnMap(allModules.keys())))
     throw html.configError;
   // Below `rootBase`, the page's own folder is served as a part of the root.
-  const served = options.site.served.filter((folder) => rootBase === undefined || folder !== dirname(html!.file));
+  const served = options.site.served.filter(
+    (folder) => rootBase === undefined || folder === html!.site.top || folder !== dirname(html!.file),
+  );
   const folders = served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
-  const isSource = html !== undefined && urls === undefined;
-  const emitted = isSource ? [...new Set(allNamed)].map((one) => toSimulatedPath(one, root)).sort() : undefined;
-  const site = { base, rootBase, folders, urls, emitted };
+  const build = html !== undefined && urls === undefined ? describeBuild(allNamed, config, root) : undefined;
+  const site = { base, rootBase, folders, urls, build };
   const name = joinHash(hash, [
     ...Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`),
     ...(html === undefined ? [] : textsOf(html)),
@@ -204,6 +205,7 @@ async function bundleOne(entry: string, options: ScriptOptions, named: NamedScri
     paths,
     hash,
     modules: linkModules(metafile, from, files.namedBy, options.html?.importMap),
+    namedBy: files.namedBy,
     namedFiles: [...files.namedBy.values()].flat().map(([, one]) => one),
     entry: file,
     nodeUse: files.nodeUse,

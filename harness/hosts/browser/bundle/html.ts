@@ -36,10 +36,8 @@ export interface HtmlPage extends FoundConfig {
   readonly inline: ReadonlyMap<string, string>;
   /** The path of the page's base URL up to its last slash, at which the folder of the file is served. */
   readonly base: string;
-  /** For a page in a subfolder of its project, whose `base` ends with that subfolder: the path of the URL of the project's root. */
+  /** The path of the URL of the project's root, if `base` is below it: in the page's subfolder of the project, or in a route of the app. */
   readonly rootBase: string | undefined;
-  /** Whether the site's files are known to be at the top of the origin, so that a deeper `base` is only a route of the app. */
-  readonly isAtTop: boolean;
   readonly site: Site;
 }
 
@@ -77,29 +75,24 @@ function baseUrlOf(document: DefaultTreeAdapterTypes.Document, file: string, url
     : refuse(`one that leads to ${folder}`, "begin the `url` with that folder");
 }
 
-/** The file of a script element, or of an entry of an import map. `path`: that of the URL which `src` leads to. */
-export function findScript(
-  src: string,
-  path: string,
-  { file, base, site }: Pick<HtmlPage, "file" | "base" | "site">,
-): string | undefined {
+type Place = Pick<HtmlPage, "file" | "base" | "rootBase" | "site">;
+
+/** The files that a URL in the HTML may mean. `pathname`: the path to which `src` leads. */
+function filesAt(src: string, pathname: string, { file, base, rootBase = base, site }: Place): string[] {
   // The source of a Vite project leaves the base out.
-  const names = path.startsWith(base) ? [path.slice(base.length), path] : [path];
+  const bases = [...new Set([base, rootBase, "/"])].filter((one) => pathname.startsWith(one));
+  const names = bases.map((one) => unescapeUrl(pathname.slice(one.length - 1)));
   const inSite = site.served.flatMap((folder) => names.map((name) => join(folder, name)));
   // A URL cannot lead above the top of the site, but a server may serve a folder above that of the page.
   const above = /^(?:\.\/)?\.\.\//.test(src) ? [join(dirname(file), unescapeUrl(src.replace(/[?#].*/, "")))] : [];
-  return [...inSite, ...above].find(isFile);
+  return [...inSite, ...above];
 }
 
 /** Reads the script elements of a page. `url`: its base URL. @throws BundleError */
-function readScripts(
-  document: DefaultTreeAdapterTypes.Document,
-  url: string,
-  page: Pick<HtmlPage, "file" | "base" | "rootBase" | "site">,
-) {
+function readScripts(document: DefaultTreeAdapterTypes.Document, url: string, page: Place) {
   const { file, base, rootBase } = page;
   const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
-  const importMap = new ImportMap(url);
+  const importMap = new ImportMap(url, (src, pathname) => filesAt(src, pathname, page));
   let hasScriptAtTop = false;
   for (const { attrs, childNodes, sourceCodeLocation } of elementsIn(document, "script")) {
     const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
@@ -121,7 +114,7 @@ function readScripts(
       scripts.push({ url: src });
       continue;
     }
-    const found = findScript(src, unescapeUrl(address.pathname), page);
+    const found = filesAt(src, address.pathname, page).find(isFile);
     if (found === undefined && type === "module") {
       const advice =
         'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"; for a page in a subfolder of a build, name its source, or build with `--base ./`';
@@ -159,6 +152,7 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string, mod
   const base = new URL(".", url).pathname;
   const rootBase = rootBaseOf(file, site.top, base);
   const { starts, inline, scripts, importMap, hasScriptAtTop } = readScripts(document, url, { file, base, rootBase, site });
+  const isAtTop = baseUrl === undefined && (vite.config === undefined ? hasScriptAtTop : vite.config.base === "/");
   const modules = starts.map(([, one]) => one);
   const main = modules.find((one) => !one.startsWith(file));
   return {
@@ -170,8 +164,7 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string, mod
     main,
     inline,
     base,
-    rootBase,
-    isAtTop: vite.config === undefined ? hasScriptAtTop : vite.config.base === "/",
+    rootBase: isAtTop && base !== "/" ? "/" : rootBase,
     ...vite,
     site,
   };

@@ -1,5 +1,6 @@
-/** The `imports` of a page's import maps. */
+/** The import maps of a page, which lead the names of packages to URLs. */
 
+import { sep } from "node:path";
 import { orElse } from "../../../text/or-else.ts";
 
 /** Where an import map sends a name. */
@@ -8,34 +9,60 @@ export interface MappedName {
   readonly src: string;
   /** The path of that URL. Undefined for another origin. */
   readonly pathname: string | undefined;
+  /** The files that the site may serve there. */
+  readonly files: readonly string[];
 }
 
-export class ImportMap {
-  /** By a name, or by the beginning of names with a slash at its end. */
-  private readonly targets = new Map<string, string>();
-  private readonly pageUrl: URL;
+/** The files or folders that the site may serve at a URL. `pathname`: the path to which `src` leads. */
+type FilesAt = (src: string, pathname: string) => string[];
 
-  constructor(pageUrl: string) {
+/** By a name, or by the beginning of names with a slash at its end: a URL. */
+type Entries = Map<string, string>;
+
+const isWithin = (path: string, key: string, separator: string): boolean =>
+  key === path || (key.endsWith(separator) && path.startsWith(key));
+
+export class ImportMap {
+  private readonly imports: Entries = new Map();
+  /** By the file or the folder whose modules they apply to. */
+  private readonly scopes = new Map<string, Entries>();
+  private readonly pageUrl: URL;
+  private readonly filesAt: FilesAt;
+
+  constructor(pageUrl: string, filesAt: FilesAt) {
     this.pageUrl = new URL(pageUrl);
+    this.filesAt = filesAt;
   }
 
   get isEmpty(): boolean {
-    return this.targets.size === 0;
+    return this.imports.size + this.scopes.size === 0;
   }
 
   /** As in a browser, a map that is not valid is ignored, and the first entry for a name counts. */
   add(text: string): void {
-    for (const [name, target] of orElse(() => Object.entries(JSON.parse(text).imports), []))
-      this.targets.getOrInsert(name, String(target));
+    const { imports, scopes } = Object(orElse(() => JSON.parse(text), {}));
+    const addTo = (entries: Entries, given: unknown): void => {
+      for (const [name, target] of Object.entries(Object(given))) entries.getOrInsert(name, String(target));
+    };
+    addTo(this.imports, imports);
+    for (const [src, given] of Object.entries(Object(scopes)))
+      for (const path of this.locate(src).files) addTo(this.scopes.getOrInsert(path, new Map()), given);
   }
 
-  /** Undefined if no entry applies to the name of a package. The longest entry that applies counts. */
-  find(name: string): MappedName | undefined {
-    const keys = [...this.targets.keys()].filter((key) => key === name || (key.endsWith("/") && name.startsWith(key)));
-    const key = keys.sort().at(-1);
-    if (key === undefined) return undefined;
-    const src = this.targets.get(key) + name.slice(key.length);
+  /** Undefined if no entry applies. The innermost scope of the module `importer` counts first, and in a scope the longest entry. */
+  find(name: string, importer: string): MappedName | undefined {
+    const scopes = [...this.scopes.keys()].filter((path) => isWithin(importer, path, sep)).sort();
+    for (const entries of [...scopes.reverse().map((path) => this.scopes.get(path)!), this.imports]) {
+      const keys = [...entries.keys()].filter((key) => isWithin(name, key, "/"));
+      const key = keys.sort().at(-1);
+      if (key !== undefined) return this.locate(entries.get(key) + name.slice(key.length));
+    }
+    return undefined;
+  }
+
+  private locate(src: string): MappedName {
     const url = URL.parse(src, this.pageUrl.href);
-    return { src, pathname: url?.origin === this.pageUrl.origin ? url.pathname : undefined };
+    const pathname = url?.origin === this.pageUrl.origin ? url.pathname : undefined;
+    return { src, pathname, files: pathname === undefined ? [] : this.filesAt(src, pathname) };
   }
 }

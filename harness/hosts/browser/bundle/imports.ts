@@ -3,13 +3,12 @@
 import { existsSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, relative, resolve } from "node:path";
-import { unescape as unescapeUrl } from "node:querystring";
 import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild, ResolveResult } from "esbuild";
 import escapeRegExp from "escape-string-regexp";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isPath, Resolver } from "../../nodejs/modules/resolve.ts";
-import { findScript, type HtmlPage } from "./html.ts";
+import type { HtmlPage } from "./html.ts";
 import { helpers } from "./script.ts";
 import type { Site } from "./site.ts";
 import type { ViteSettings } from "./vite-settings.ts";
@@ -119,18 +118,17 @@ class Imports {
   private mappedFile(name: string, importer: string, kind: OnResolveArgs["kind"]): string | undefined {
     const { html, isWorker } = this.options;
     if (html === undefined || html.config !== undefined || isPath(name) || kind === "require-call") return undefined;
-    const { src, pathname } = html.importMap.find(name) ?? {};
-    if (src === undefined) return undefined;
+    const mapped = html.importMap.find(name, importer);
+    if (mapped === undefined) return undefined;
     const refuse = (file: string, problem: string): never => {
-      throw new BundleError(`${relative(process.cwd(), file)}: ${problem}`);
+      throw new BundleError(`${relative(process.cwd(), file)}: ${problem}; if a bundler builds the page, test the build`);
     };
     if (isWorker) refuse(importer, `a worker imports "${name}", but an import map applies only to its page; import the URL`);
-    if (pathname === undefined) return undefined;
+    if (mapped.pathname === undefined) return undefined;
+    const file = mapped.files.find(existsSync);
+    if (file !== undefined) return realpathSync.native(file);
     const advice = `copy the file there; if your server takes it from the installed package, give the role \`replace: { "${name}": "${name}" }\``;
-    const file = findScript(src, unescapeUrl(pathname), html);
-    return realpathSync.native(
-      file ?? refuse(html.file, `the import map leads "${name}" to "${src}", which has no file; ${advice}`),
-    );
+    return refuse(html.file, `the import map leads "${name}" to "${mapped.src}", which has no file; ${advice}`);
   }
 
   private ask(name: string, resolveDir: string, kind: OnResolveArgs["kind"]): Promise<ResolveResult> {

@@ -19,13 +19,21 @@ describe("a service worker's script, for a page in the folder /todo/", () => {
     ["/sw.js", { "index.html": html("/page.js") }, "valid"],
     ["/todo/sw.js", { "index.html": html("/todo/page.js") }, "valid"],
     ["sw.js", vite({ base: "/todo/" }), "valid"],
+    ["sw.js", vite(), "unknown"],
+    ["sw.js", { "index.html": `${html("/page.js")}<script type="module"></script>` }, "unknown"],
   ])("%s with %j is %s", async (name, more, verdict) => {
     const files = { "public/sw.js": 'console.log("runs");', ...more };
     const role = { page: "./index.html", url: "https://app.test/todo/" };
     const { run, lines } = await runPage({ page: `navigator.serviceWorker.register("${name}");`, role, files });
     expect([run.verdict, ...lines("tab")]).toEqual(verdict === "valid" ? ["valid", "runs"] : ["unknown"]);
-    if (verdict === "unknown") expect(run.unknown).toContain("which is served at /todo/");
+    if (verdict === "unknown") expect(run.unknown).toContain(`which is served at ${name === "sw.js" ? "/" : "/todo/"}`);
   });
+});
+
+it("a page at a route of its site finds the public files at the top", async () => {
+  const role = { page: "./index.html", url: "https://app.test/notes/42" };
+  const page = 'console.log(await (await fetch(import.meta.env.BASE_URL + "data.txt")).text());';
+  expect((await runPage({ page, role, files: { ...vite(), "public/data.txt": "data" } })).lines("tab")).toEqual(["data"]);
 });
 
 describe("a package that an import map leads to a folder of the site", () => {
@@ -50,6 +58,28 @@ describe("a package that an import map leads to a folder of the site", () => {
   it("is refused if its file is missing, unless the role names the installed package", async () => {
     await expect(run({})).rejects.toThrow('index.html: the import map leads "lib" to "./vendor/lib.js", which has no file');
     expect((await run({}, { replace: { lib: "lib" } })).lines("tab")).toEqual(["installed 200"]);
+  });
+
+  it("follows the scope of the module that imports it", async () => {
+    const map = {
+      imports: { lib: "./vendor/lib.js", dep: "/vendor/dep2.js" },
+      scopes: { "./vendor/": { dep: "/vendor/dep1.js" } },
+    };
+    const files = {
+      "index.html": `<script type="importmap">${JSON.stringify(map)}</script>${html("./page.js")}`,
+      "vendor/lib.js": 'export { default } from "dep";',
+      "vendor/dep1.js": "export default 1;",
+      "vendor/dep2.js": "export default 2;",
+    };
+    expect((await run(files, {}, 'import a from "lib"; import b from "dep"; console.log(a, b);')).lines("tab")).toEqual(["1 2"]);
+  });
+
+  it("is refused if it imports an installed package that the map lacks", async () => {
+    const files = { "vendor/lib.js": 'import "dep";', "node_modules/dep/index.js": "" };
+    await expect(run(files)).rejects.toThrow('lib.js imports "dep", which a browser would not find');
+    expect((await run({ ...files, "node_modules/lib/index.js": 'import "dep";' }, { replace: { lib: "lib" } })).run.verdict).toBe(
+      "valid",
+    );
   });
 
   it("is the installed one for Vite", async () => {
@@ -77,16 +107,20 @@ describe("a file beside the worker of a source", () => {
     ['importScripts("other.js");', ""],
     ['fetch("./other.js");', 'console.log(new URL("./src/other.js", import.meta.url));'],
     ['new Worker(new URL("./other.js", location.href));', ""],
+    ["", 'new Worker("/src/other.js");'],
+    ["", 'fetch(new URL(/* @vite-ignore */ "./src/other.js", import.meta.url));'],
+    ["", 'import url from "./src/other.js?url"; const name = "./src/other.js"; fetch(new URL(name, import.meta.url), { url });'],
     ["", 'fetch(new URL(location.hash + "src/other.js", import.meta.url));'],
     ["", 'navigator.serviceWorker.register(new URL(location.hash + "src/other.js", import.meta.url));'],
   ])("costs the run its verdict if a build would not have it at that URL: %s %s", async (task, page) => {
-    expect((await run(task, page)).run.unknown).toContain("requests src/other.js by a URL that a bundler does not follow");
+    expect((await run(task, page)).run.unknown).toContain("src/other.js is requested by a URL that a bundler does not follow");
   });
 
   it.each([
     ['new Worker(new URL("./other.js", import.meta.url));', ""],
     ["onmessage = ({ data }) => importScripts(data);", 'import url from "./src/other.js?url"; worker.postMessage(url);'],
     ['if (self.name === "") new Worker(location.href, { name: "second" });', ""],
+    ['if (self.name === "") new Worker(import.meta.url, { name: "second" });', ""],
   ])("is found by a URL that a bundler has made: %s %s", async (task, page) => {
     expect((await run(task, page)).run.verdict).toBe("valid");
   });

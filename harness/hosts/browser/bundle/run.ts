@@ -69,7 +69,7 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
     FileUrl: new Proxy(URL, {
       construct(_, [name, base]: string[]) {
         const url = new URL(name!, base);
-        if (url.origin === origin) url.pathname = publishedPath(proc, url);
+        if (url.origin === origin) url.pathname = publishedPath(proc, url, new URL(base!));
         noteFileUrl(proc, url);
         return url;
       },

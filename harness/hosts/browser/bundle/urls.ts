@@ -36,7 +36,9 @@ const mountsBySite = new WeakMap<PackedSite, Mounts>();
 
 /** A server that has a module also has the files beside it, wherever the page's own URL is. */
 function mountsOf({ base, rootBase = base, folders, urls = {} }: PackedSite): Mounts {
-  const ofModules = Object.entries(urls).map(([path, url]) => [url.replace(/[^/]*$/, ""), dirname(path)] as const);
+  // An inline module has the page's own URL.
+  const withFiles = Object.entries(urls).filter(([path]) => !path.includes("?script="));
+  const ofModules = withFiles.map(([path, url]) => [url.replace(/[^/]*$/, ""), dirname(path)] as const);
   const all = [...folders.map((folder) => [rootBase, folder] as const), ...ofModules];
   return [...new Map(all.map((mount) => [mount.join(), mount])).values()];
 }
@@ -58,7 +60,10 @@ export function pathsAt(packed: PackedProgram, pathname: string): string[] {
   return path === undefined ? pathsInSite(packed, pathname) : [path];
 }
 
+/** The path of the URL at which the site's folders are served. */
+export const topOf = ({ site }: PackedProgram): string => site?.rootBase ?? site?.base ?? "/";
+
 /** For a message: the first folder whose files are served. An absolute path would differ between machines. */
-export function publicFolderOf({ entry, site }: PackedProgram): string {
-  return `the folder public beside ${basename(entry)}, which is served at ${site?.rootBase ?? site?.base ?? "/"}`;
+export function publicFolderOf(packed: PackedProgram): string {
+  return `the folder public beside ${basename(packed.entry)}, which is served at ${topOf(packed)}`;
 }

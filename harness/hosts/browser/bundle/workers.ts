@@ -19,13 +19,16 @@ import { isScript, pathOfUrl, urlPathOf } from "./urls.ts";
 
 /** By the path of a URL: the file. */
 export class NamedScripts extends Map<string, string> {
-  /** The paths at which the site's `folders` are served, the longest first. A relative name begins at the first. */
-  readonly bases: readonly string[];
+  /** The folder of the page's URL. */
+  readonly base: string;
+  /** The path at which the site's `folders` are served. */
+  readonly rootBase: string;
   readonly folders: readonly string[];
 
-  constructor(bases: readonly string[], folders: readonly string[]) {
+  constructor(base: string, rootBase: string, folders: readonly string[]) {
     super();
-    this.bases = bases;
+    this.base = base;
+    this.rootBase = rootBase;
     this.folders = folders;
   }
 }
@@ -57,7 +60,10 @@ function fileBeside(file: string, name: string): string | undefined {
 export function filesNamedIn(text: string, file: string): Link[] {
   const expand = (name: string): string[] =>
     name.includes("${") ? globSync(name.replace(/(?:\$\{[^}]*\})+/g, "*"), { cwd: dirname(file) }) : [name];
-  const names = namesOfUrls(text).filter((name) => !name.startsWith("/") && !name.startsWith("${"));
+  // Vite leaves a URL with this comment as it is.
+  const names = namesOfUrls(text.replace(/\/\*\s*@vite-ignore\s*\*\//g, "0")).filter(
+    (name) => !name.startsWith("/") && !name.startsWith("${"),
+  );
   return names.flatMap(expand).flatMap((name): Link[] => {
     const other = fileBeside(file, name);
     return other === undefined ? [] : [[name, other]];
@@ -72,11 +78,13 @@ export function findNamedScripts(text: string, file: string, root: string, found
     const script = url && fileAt(url);
     if (script) found.set(url, script);
   };
-  const addOfSite = (name: string): void =>
-    add(name, found.bases[0]!, (url) => {
-      const paths = found.bases.filter((base) => url.startsWith(base)).map((base) => url.slice(base.length));
-      return firstFile(paths.flatMap((path) => found.folders.map((folder) => join(folder, path))));
-    });
+  const { rootBase, folders } = found;
+  const fileOfSite = (url: string): string | undefined =>
+    url.startsWith(rootBase) ? firstFile(folders.map((folder) => join(folder, url.slice(rootBase.length)))) : undefined;
+  // The code may put BASE_URL in front of a relative name.
+  const addOfSite = (name: string): void => {
+    for (const base of new Set([found.base, rootBase])) add(name, base, fileOfSite);
+  };
   const addBeside = (name: string): void => add(name, urlOfFile(file, root), () => fileBeside(file, name));
   for (const name of namesOfUrls(text).filter(isScript)) (name.startsWith("/") ? addOfSite : addBeside)(name);
   const imports = text.includes("importScripts");

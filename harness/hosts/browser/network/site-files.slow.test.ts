@@ -32,6 +32,7 @@ describe("the folder public", () => {
   it("is above the script of a source's worker, also below a base", async () => {
     const files = {
       "index.html": '<script type="module" src="/page.js"></script>',
+      "vite.config.js": 'export default { base: "/todo/" };',
       "task.js": 'importScripts("../lib.js"); new Worker("../lib.js"); fetch("../lib.js").then(({ url }) => console.log(url));',
       "public/lib.js": 'console.log("runs");',
     };

@@ -6,14 +6,15 @@
  */
 
 import { join } from "node:path";
-import { basename, dirname, extname, relative } from "node:path/posix";
+import { dirname, extname, relative } from "node:path/posix";
 import { type AppProcess, outsideProcess } from "../../nodejs/app-process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
 import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
+import { isNamedBy, lackOfBuild } from "../bundle/build-files.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
-import { pathOfUrl, pathsAt, reservedPrefix, urlPathOf } from "../bundle/urls.ts";
+import { pathOfUrl, pathsAt, reservedPrefix, topOf, urlPathOf } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
@@ -72,10 +73,12 @@ export function urlPathOfModule(proc: AppProcess, path: string): string {
   return sites.get(proc)?.code.packed.site?.urls?.[path] ?? urlPathOf(path);
 }
 
-/** The path of the URL that the code of the process gets for a URL that it has made from one of its modules. */
-export function publishedPath(proc: AppProcess, url: URL): string {
+/** The path that the code of the process gets for the URL of a file. `module`: the URL to which its name was relative, unless it was imported. */
+export function publishedPath(proc: AppProcess, url: URL, module?: URL): string {
   const site = sites.get(proc);
-  return site?.deployment.publish(site.code, url) ?? url.pathname;
+  const build = site?.code.packed.site?.build;
+  const isFollowed = build === undefined || module === undefined || isNamedBy(build, module, url);
+  return isFollowed && site !== undefined ? site.deployment.publish(site.code, url) : url.pathname;
 }
 
 type Scope = Pick<NetworkScope, "app" | "url" | "baseUrl">;
@@ -107,46 +110,44 @@ export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer |
   return found?.bytes;
 }
 
-/** Whether a build of this version would have the file at a module URL. In code, a TypeScript file may be named with .js. */
-function isEmitted({ packed }: Code, pathname: string): true | undefined {
-  const path = pathOfUrl(pathname)!;
-  return [path, path.replace(/js$/, "ts")].some((one) => packed.site?.emitted?.includes(one) ?? true) || undefined;
-}
-
-/**
- * Observes a request for a file beside a module that would fail in a build. A bundler copies only the files whose URLs it finds in the
- * code, and renames them, so a relative URL never leads to one. `given`: the URL as the code has written it.
- */
-export function checkBuildHas(scope: Scope, url: URL, given: string): void {
+/** Observes a request of a source for a file that its build would not have at that URL. */
+export function checkBuildHas(scope: Scope, url: URL): void {
   const site = sites.get(scope.app);
-  if (site?.code.packed.site?.emitted === undefined || pathOf(scope, url) === undefined) return;
+  if (site?.code.packed.site?.build === undefined || url.origin !== scope.url.origin) return;
   const { code, deployment } = site;
-  const isRelative = !given.startsWith("/") && !URL.canParse(given);
-  if (!isRelative && deployment.find(code, url, isEmitted) !== undefined) return;
-  const path = pathOfUrl(deployment.withoutHash(url).pathname)!;
-  const problem = `the page requests ${path.slice("/app/".length)} by a URL that a bundler does not follow, so a build would lack that file`;
-  const advice = `write new URL("./${basename(path)}", import.meta.url), move the file to public, or test the build`;
-  notice("missing-file", `${problem}; ${advice}`, site.lines.get(url.pathname), { place: path });
+  // A URL with a hash comes from the bundler. In a worker, `import.meta.url` means its own script.
+  if (deployment.withoutHash(url) !== url || url.pathname === deployment.withoutHash(scope.url).pathname) return;
+  // In code, a TypeScript worker may be named with .js.
+  const served = deployment.find(
+    code,
+    url,
+    (version, pathname) =>
+      findFile(version, pathname)?.path ?? (namedScriptAt(version, pathname) && pathsAt(version.packed, pathname).at(-1)),
+  );
+  const sentence = served && lackOfBuild(served.version.packed, url, served.found);
+  if (sentence !== undefined) notice("missing-file", sentence, site.lines.get(url.pathname), { place: served!.found });
+}
+
+/** The URL of a request, which may be relative. @throws a TypeError for an invalid URL. */
+export function urlOfRequest(scope: Scope, given: string): URL {
+  const url = movedAsInBuild(scope, new URL(given, scope.baseUrl));
+  checkBuildHas(scope, url);
+  return url;
 }
 
 /**
- * The URL of a request, which may be relative. A bundler puts every worker's script directly into /assets/, so "../config.json" leads to
- * the top of the site. A module URL is deeper. So a URL that a worker has made from its own is moved, unless it means a file of the project.
- * @throws a TypeError for an invalid URL.
+ * A bundler puts every worker's script directly into /assets/, so "../config.json" leads to the top of the site. A module URL is deeper. So
+ * a URL that a worker has made from its own is moved, unless it means a file of the project.
  */
-export function urlOfRequest(scope: Scope, given: string): URL {
-  const url = new URL(given, scope.baseUrl);
+function movedAsInBuild(scope: Scope, url: URL): URL {
+  const isNearScript = [url, scope.url].every(({ pathname }) => pathname.startsWith(reservedPrefix));
   const site = sites.get(scope.app);
-  if (site === undefined || !url.pathname.startsWith(reservedPrefix)) return url;
-  if ((siteFileAt(scope, url) ?? site.deployment.find(site.code, url, siteScriptAt)) !== undefined) {
-    checkBuildHas(scope, url, given);
-    return url;
-  }
-  if (!scope.url.pathname.startsWith(reservedPrefix) || site.lines.has(url.pathname)) return url;
+  if (!isNearScript || site === undefined || site.lines.has(url.pathname)) return url;
+  if ((siteFileAt(scope, url) ?? site.deployment.find(site.code, url, siteScriptAt)) !== undefined) return url;
   const name = relative(dirname(scope.url.pathname), url.pathname) + (url.pathname.endsWith("/") ? "/" : "");
   const below = (base: string): URL => new URL(`${base}assets/${name}${url.search}${url.hash}`, url);
   // The folder of the page's URL may be the base of the app, or only a route of it.
-  const inBase = below(site.code.packed.site?.base ?? "/");
+  const inBase = below(topOf(site.code.packed));
   return siteFileAt(scope, inBase) === undefined ? below("/") : inBase;
 }
 

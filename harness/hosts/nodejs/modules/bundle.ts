@@ -55,14 +55,22 @@ export interface PackedProgram extends Packed {
 /** Its paths are those that the program sees. */
 export interface PackedSite {
   readonly base: string;
-  /** Set for a page in a subfolder of its site: the path of the site's top. */
+  /** Set for a page in a subfolder or a route of its site: the path of the site's top. */
   readonly rootBase?: string | undefined;
   /** They are served at `rootBase`, or else at `base`. */
   readonly folders: readonly string[];
   /** Set for a page that needs no bundler. By the path of each module, and of each file that a module names: the path of its URL. */
   readonly urls?: Readonly<Record<string, string>> | undefined;
-  /** Set for an HTML page that needs a bundler: the paths of the files whose URLs a bundler finds in the code, and which it so puts into a build. */
-  readonly emitted?: readonly string[] | undefined;
+  /** Set for an HTML page that needs a bundler. */
+  readonly build?: PackedBuild | undefined;
+}
+
+/** The files that a bundler would copy, besides those whose URLs are imported. */
+export interface PackedBuild {
+  /** By the path of a module: the files that it names with `new URL(…, import.meta.url)`, in a form that a bundler follows. */
+  readonly named: Readonly<Record<string, readonly string[]>>;
+  /** The folders that are copied whole. Undefined if they are not known. */
+  readonly publicFolders?: readonly string[] | undefined;
 }
 
 export interface PackedDocument {

@@ -39,7 +39,7 @@ export class ServiceWorkerContainer extends PageTarget {
   async register(script: unknown, options?: { readonly scope?: unknown; readonly type?: unknown } | null): Promise<unknown> {
     const { origin, view } = this.#link;
     const url = urlIn(view.load.baseUrl, script, "script");
-    checkBuildHas(view.load, url, String(script));
+    checkBuildHas(view.load, url);
     const { href: scope } = options?.scope === undefined ? new URL("./", url) : urlIn(view.load.baseUrl, options.scope, "scope");
     const type = options?.type === "module" ? "module" : "classic";
     return new Promise((resolve, reject) =>
