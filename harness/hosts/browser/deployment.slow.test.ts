@@ -155,7 +155,7 @@ describe.each(["./index.html", "./main.js"])("in an upgrade of the page %s", (en
 
   it("a service worker is replaced if only a script beside it has changed, which it imports by URL", async () => {
     const { lines } = await upgrade((version) => ({
-      "main.js": `${register.replace('"/sw.js"', 'new URL("./sw.js", import.meta.url), { scope: "/" }')}
+      "main.js": `import url from "./sw.js?worker&url"; ${register.replace('"/sw.js"', 'url, { scope: "/" }')}
         const registration = await navigator.serviceWorker.ready;
         navigator.serviceWorker.onmessage = ({ data }) => console.log(data);
         await registration.update();

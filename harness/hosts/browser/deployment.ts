@@ -4,11 +4,10 @@
  * A web server has one version, which here is the version of the page of its origin that has loaded last. So an old tab or an old service
  * worker gets the new /config.json. Many deployments keep their earlier files, so a file that only one version has is served too.
  *
- * A bundler puts a hash of the contents into the name of a file beside a module. In an upgrade, and always in an HTML source, a module
- * URL gets such a hash too: data.txt becomes data-1f0c3b7a.txt.
- * That URL means the same contents wherever it travels, as through a message or a cache. The hash of a worker's
- * script covers its imports, and the files that it names. A module URL that the page composes itself has no hash, and the page gets that
- * file from its own version.
+ * A bundler puts a hash of the contents into the name of a file beside a module. In an upgrade, and always in an HTML source, a module URL
+ * gets such a hash too: data.txt becomes data-1f0c3b7a.txt. That URL means the same contents wherever it travels, as through a message or a
+ * cache. The hash of a worker's script covers its imports, and the files that it names. A module URL that the page composes itself has no
+ * hash, and the page gets that file from its own version.
  *
  * A page that is served as it is (see bundle/as-served.ts) has only site URLs, which never get a hash.
  */

@@ -17,7 +17,7 @@ import type { Metafile } from "esbuild";
 import { BundleError, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isInPackage } from "../../nodejs/modules/resolve.ts";
-import type { ImportMap } from "./import-map.ts";
+import { type ImportMap, isUrl } from "./import-map.ts";
 import { pathOfUrl } from "./urls.ts";
 import { viteFileIn } from "./vite-config.ts";
 
@@ -26,13 +26,12 @@ export type Link = readonly [name: string, file: string];
 
 export interface LinkedModule {
   readonly needsBundler: boolean;
-  /** In a page with an import map: a package that the module imports, and that the map lacks. */
-  readonly unmapped: string | undefined;
+  /** In a page with an import map: why a browser could not load the module, and what to do. */
+  readonly problem?: string | undefined;
   /** Its imports, and the files whose URLs it makes. */
   readonly links: readonly Link[];
 }
 
-const isUrl = (name: string): boolean => /^\.{0,2}\//.test(name);
 const withoutQuery = (name: string): string => name.replace(/\?.*/, "");
 
 /** An inline module is its HTML file with a query. */
@@ -53,7 +52,7 @@ export function linkModules(
   importMap: ImportMap | undefined,
 ): Map<string, LinkedModule> {
   const modules = new Map<string, LinkedModule>();
-  for (const [input, { imports }] of Object.entries(inputs)) {
+  for (const [input, { imports, format }] of Object.entries(inputs)) {
     const file = resolve(from, input);
     const links = [...(namedBy.get(file) ?? [])];
     let needsBundler = !isForBrowsers(file);
@@ -73,10 +72,16 @@ export function linkModules(
         links.push([original, resolve(from, path)]);
       }
     }
-    if (importMap?.isEmpty !== false)
-      modules.set(file, { needsBundler: needsBundler || unmapped !== undefined, unmapped: undefined, links });
-    // The role's `replace` may put an installed package in the place of the copy that the import map names.
-    else modules.set(file, { needsBundler: needsBundler && !isInPackage(file), unmapped, links });
+    if (importMap?.isEmpty !== false) {
+      modules.set(file, { needsBundler: needsBundler || unmapped !== undefined, links });
+      continue;
+    }
+    // A package does not make the page a source.
+    const isUnfit = format === "cjs" || (needsBundler && isInPackage(file));
+    const ofImport =
+      unmapped && `imports "${unmapped}", which a browser would not find through the page's import map; add the name to the map`;
+    const problem = isUnfit ? "is not an ES module that a browser can load; use the package's build for browsers" : ofImport;
+    modules.set(file, { needsBundler: needsBundler && !isInPackage(file), problem, links });
   }
   return modules;
 }
@@ -100,15 +105,13 @@ function isInViteProject(html: string, files: Iterable<string>): boolean {
   return [dirname(html), top].some((folder) => viteFileIn(folder) !== undefined);
 }
 
-/** @throws BundleError for a module that imports a package which the page's import map lacks */
+/** @throws BundleError for a module that a browser could not load through the page's import map */
 function checkMapped(urls: ReadonlyMap<string, string>, modules: ReadonlyMap<string, LinkedModule>): void {
   for (const [file, pathname] of urls) {
-    const name = modules.get(file)?.unmapped;
-    // An installed package at another URL only stands for a copy, which may have other imports.
-    if (name === undefined || (isInPackage(file) && !isInPackage(pathname))) continue;
-    const problem = `imports "${name}", which a browser would not find through the page's import map`;
-    const advice = "add the name to the map, or import a URL in a worker; if a bundler builds the page, test the build";
-    throw new BundleError(`${relative(process.cwd(), withoutQuery(file))} ${problem}; ${advice}`);
+    const problem = modules.get(file)?.problem;
+    // An installed package at another URL has come through the role's `replace`, and only stands for the copy that is there.
+    if (problem !== undefined && (!isInPackage(file) || isInPackage(pathname)))
+      throw new BundleError(`${relative(process.cwd(), withoutQuery(file))} ${problem}, or test the build`);
   }
 }
 

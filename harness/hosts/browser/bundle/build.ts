@@ -22,7 +22,7 @@ import type { NodeUse } from "../../nodejs/modules/node-use.ts";
 import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts";
 import { linkModules, urlsOfPage } from "./as-served.ts";
-import { describeBuild } from "./build-files.ts";
+import { checkCopiedScript, describeBuild } from "./build-files.ts";
 import { hasOwnMap } from "./built-maps.ts";
 import { ModuleFiles } from "./files.ts";
 import { globFunction } from "./glob.ts";
@@ -134,6 +134,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const [allModules, allNamed] = [new Map(modules), [...namedBy]];
   const bundleWorker = async (file: string): Promise<WorkerBundle> => {
     const bundled = await bundleOne(file, ofWorker, named);
+    if (config !== undefined && !named.asWorkers.has(file)) checkCopiedScript(config, file, bundled.modules.size);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
     allNamed.push(...bundled.namedBy);
     return {

@@ -19,7 +19,7 @@ import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
 import { isScript } from "./urls.ts";
 import { type ModuleText, ViteCompiler } from "./vite-compile.ts";
-import { filesNamedIn, findNamedScripts, type NamedScripts, urlOfFile } from "./workers.ts";
+import { filesNamedIn, findNamedScripts, type NamedScripts, urlOfFile, workersNamedIn } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
 const isMedium = /\.(?:svg|png|jpe?g|gif|webp|avif|ico|woff2?|ttf|otf|mp[34]|wav|ogg|webm)$/;
@@ -122,6 +122,7 @@ export class ModuleFiles {
   /** As in Vite, the default export is a constructor, or with `&url` the URL. */
   private workerModule(file: string, query: URLSearchParams): string {
     this.named.set(urlOfFile(file, this.root), file);
+    this.named.asWorkers.add(file);
     const url = this.codeOfUrl(file);
     if (query.has("url")) return `export default ${url};`;
     const create = `new ${query.has("worker") ? "Worker" : "SharedWorker"}(${url}, { type: "module", name: options?.name })`;
@@ -130,7 +131,11 @@ export class ModuleFiles {
 
   /** Notes the files, scripts and facts that a module names. */
   private scan(text: string, file: string, suffix: string): void {
-    this.namedBy.set(file + suffix, filesNamedIn(text, file));
+    const top = this.html?.config?.root;
+    const links = filesNamedIn(text, file, top);
+    this.namedBy.set(file + suffix, links);
+    for (const [name, one] of links) if (name.startsWith("/") && isScript(one)) this.named.set(urlOfFile(one, this.root), one);
+    if (links.length > 0) for (const one of workersNamedIn(text, file, top)) this.named.asWorkers.add(one);
     findNamedScripts(text, file, this.root, this.named);
     if (isOfUser(file)) for (const name of factNamesIn(text)) this.facts.add(name);
   }

@@ -11,6 +11,8 @@ export interface MappedName {
   readonly pathname: string | undefined;
   /** The files that the site may serve there. */
   readonly files: readonly string[];
+  /** Whether a browser accepts the entry. */
+  readonly isValid: boolean;
 }
 
 /** The files or folders that the site may serve at a URL. `pathname`: the path to which `src` leads. */
@@ -18,6 +20,9 @@ type FilesAt = (src: string, pathname: string) => string[];
 
 /** By a name, or by the beginning of names with a slash at its end: a URL. */
 type Entries = Map<string, string>;
+
+/** Whether an import or an entry names a relative URL, and not a package. */
+export const isUrl = (name: string): boolean => /^\.{0,2}\//.test(name);
 
 const isWithin = (path: string, key: string, separator: string): boolean =>
   key === path || (key.endsWith(separator) && path.startsWith(key));
@@ -55,12 +60,15 @@ export class ImportMap {
     for (const entries of [...scopes.reverse().map((path) => this.scopes.get(path)!), this.imports]) {
       const keys = [...entries.keys()].filter((key) => isWithin(name, key, "/"));
       const key = keys.sort().at(-1);
-      if (key !== undefined) return this.locate(entries.get(key) + name.slice(key.length));
+      if (key === undefined) continue;
+      const target = entries.get(key)!;
+      const isValid = (isUrl(target) || URL.canParse(target)) && (target.endsWith("/") || !key.endsWith("/"));
+      return { ...this.locate(target + name.slice(key.length)), isValid };
     }
     return undefined;
   }
 
-  private locate(src: string): MappedName {
+  private locate(src: string): Omit<MappedName, "isValid"> {
     const url = URL.parse(src, this.pageUrl.href);
     const pathname = url?.origin === this.pageUrl.origin ? url.pathname : undefined;
     return { src, pathname, files: pathname === undefined ? [] : this.filesAt(src, pathname) };

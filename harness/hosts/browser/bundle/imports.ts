@@ -94,8 +94,8 @@ class Imports {
     if (ownModules.has(name)) return { path: ownModules.get(name)! };
     const byName = await this.substituteFor(name, importer);
     if (byName !== undefined) return byName;
-    const mapped = this.mappedFile(name, importer, kind);
-    if (mapped !== undefined) return (await this.substituteFor(mapped, importer)) ?? { path: mapped };
+    const mapped = await this.findMapped(name, importer, kind);
+    if (mapped !== undefined) return mapped;
     const { aliases = [], dedupe = [], root = resolveDir } = this.options.html?.config ?? {};
     const target = withAlias(name, aliases);
     const own = await this.ask(target, resolveDir, kind);
@@ -115,20 +115,32 @@ class Imports {
   }
 
   /** The site's own copy of a package, if the import map names one. Vite ignores the map. @throws BundleError */
-  private mappedFile(name: string, importer: string, kind: OnResolveArgs["kind"]): string | undefined {
+  private async findMapped(name: string, importer: string, kind: OnResolveArgs["kind"]): Promise<OnResolveResult | undefined> {
     const { html, isWorker } = this.options;
     if (html === undefined || html.config !== undefined || isPath(name) || kind === "require-call") return undefined;
     const mapped = html.importMap.find(name, importer);
     if (mapped === undefined) return undefined;
     const refuse = (file: string, problem: string): never => {
-      throw new BundleError(`${relative(process.cwd(), file)}: ${problem}; if a bundler builds the page, test the build`);
+      throw new BundleError(`${relative(process.cwd(), file)}: ${problem}`);
     };
-    if (isWorker) refuse(importer, `a worker imports "${name}", but an import map applies only to its page; import the URL`);
+    if (isWorker && kind === "dynamic-import") return { path: name, namespace: missingNamespace };
+    if (isWorker)
+      refuse(
+        importer,
+        `a worker imports "${name}", but an import map applies only to its page; import the URL, or test the build`,
+      );
+    const entry = `the import map leads "${name}" to "${mapped.src}"`;
+    if (!mapped.isValid)
+      refuse(
+        html.file,
+        `${entry}, which a browser rejects; begin the URL with "./" or "/", and end it with "/" if the name does`,
+      );
     if (mapped.pathname === undefined) return undefined;
-    const file = mapped.files.find(existsSync);
-    if (file !== undefined) return realpathSync.native(file);
     const advice = `copy the file there; if your server takes it from the installed package, give the role \`replace: { "${name}": "${name}" }\``;
-    return refuse(html.file, `the import map leads "${name}" to "${mapped.src}", which has no file; ${advice}`);
+    const path = realpathSync.native(
+      mapped.files.find(existsSync) ?? refuse(html.file, `${entry}, which has no file; ${advice}`),
+    );
+    return (await this.substituteFor(path, importer)) ?? { path };
   }
 
   private ask(name: string, resolveDir: string, kind: OnResolveArgs["kind"]): Promise<ResolveResult> {

@@ -82,6 +82,18 @@ describe("a package that an import map leads to a folder of the site", () => {
     );
   });
 
+  it.each([
+    ["vendor/lib.js", "which a browser rejects"],
+    ["./node_modules/lib/index.js", "index.js is not an ES module that a browser can load"],
+  ])("is refused if a browser could not load it from %s", async (lib, message) => {
+    const files = {
+      "index.html": `<script type="importmap">${JSON.stringify({ imports: { lib } })}</script>${html("./page.js")}`,
+      "vendor/lib.js": "",
+      "node_modules/lib/index.js": "module.exports = 1;",
+    };
+    await expect(run(files)).rejects.toThrow(message);
+  });
+
   it("is the installed one for Vite", async () => {
     expect((await run({ "vite.config.js": "export default {};" })).lines("tab")).toEqual(["installed 200"]);
   });
@@ -90,6 +102,8 @@ describe("a package that an import map leads to a folder of the site", () => {
     const files = { "vendor/lib.js": "", "task.js": 'import "lib";' };
     const result = await run(files, {}, 'new Worker("./task.js", { type: "module" });');
     expect(result.run.unknown).toContain('task.js: a worker imports "lib", but an import map applies only to its page');
+    const lazy = { ...files, "task.js": 'import("lib").catch(() => console.log("fails"));' };
+    expect((await run(lazy, {}, 'new Worker("./task.js", { type: "module" });')).lines("tab")).toEqual(["fails"]);
   });
 });
 
@@ -108,6 +122,7 @@ describe("a file beside the worker of a source", () => {
     ['fetch("./other.js");', 'console.log(new URL("./src/other.js", import.meta.url));'],
     ['new Worker(new URL("./other.js", location.href));', ""],
     ["", 'new Worker("/src/other.js");'],
+    ["", '/* new URL("./src/other.js", import.meta.url) */ fetch(((name) => new URL(name, import.meta.url))("./src/other.js"));'],
     ["", 'fetch(new URL(/* @vite-ignore */ "./src/other.js", import.meta.url));'],
     ["", 'import url from "./src/other.js?url"; const name = "./src/other.js"; fetch(new URL(name, import.meta.url), { url });'],
     ["", 'fetch(new URL(location.hash + "src/other.js", import.meta.url));'],
@@ -118,10 +133,40 @@ describe("a file beside the worker of a source", () => {
 
   it.each([
     ['new Worker(new URL("./other.js", import.meta.url));', ""],
+    ["", 'new Worker(new URL("/src/other.js", import.meta.url));'],
     ["onmessage = ({ data }) => importScripts(data);", 'import url from "./src/other.js?url"; worker.postMessage(url);'],
     ['if (self.name === "") new Worker(location.href, { name: "second" });', ""],
     ['if (self.name === "") new Worker(import.meta.url, { name: "second" });', ""],
   ])("is found by a URL that a bundler has made: %s %s", async (task, page) => {
     expect((await run(task, page)).run.verdict).toBe("valid");
+  });
+});
+
+it.each([
+  [{}, "unknown"],
+  [{ build: { rolldownOptions: { input: ["index.html", "list.html"] } } }, "valid"],
+])("with the configuration %j, a request for another HTML file is %s", async (config, verdict) => {
+  const files = { ...vite(config), "list.html": "" };
+  expect((await runPage({ page: 'fetch("/list.html");', role: { page: "./index.html" }, files })).run.verdict).toBe(verdict);
+});
+
+describe("a script that Vite copies as it is", () => {
+  const run = (page, task) =>
+    runPage({ page, role: { page: "./index.html" }, files: { ...vite(), "task.js": task, "dep.js": "" } });
+  const viaVariable = 'const url = new URL("./task.js", import.meta.url); new Worker(url, { type: "module" });';
+
+  it.each([
+    [viaVariable, 'import "./dep.js";'],
+    [viaVariable, "import.meta.env.MODE;"],
+    ['import url from "./task.js?url"; navigator.serviceWorker.register(url, { type: "module" });', 'import "./dep.js";'],
+  ])("has no verdict if it needs to be bundled: %s %s", async (page, task) => {
+    expect((await run(page, task)).run.unknown).toContain("task.js needs to be bundled, but Vite would only copy it");
+  });
+
+  it.each([
+    [viaVariable, "export {};"],
+    ['new Worker(\n// The task.\nnew URL("./task.js", import.meta.url), { type: "module" });', 'import "./dep.js";'],
+  ])("runs otherwise: %s %s", async (page, task) => {
+    expect((await run(page, `${task} console.log("runs");`)).lines("tab")).toEqual(["runs"]);
   });
 });

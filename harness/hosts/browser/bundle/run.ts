@@ -4,7 +4,7 @@ import { evaluateModule, refuse } from "../../nodejs/builtins/refused.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import type { Runtime } from "../../nodejs/modules/loader.ts";
 import { memoized } from "../../nodejs/modules/memoized.ts";
-import { noteFileUrl, publishedPath, urlPathOfModule } from "../network/site-files.ts";
+import { noteFileUrl, pathBesideModule, publishedPath, urlPathOfModule } from "../network/site-files.ts";
 
 /** What a bundle needs of the page in which it runs. */
 export interface ScriptHost extends Pick<Runtime, "proc" | "variables" | "builtin" | "rebindWith"> {
@@ -29,6 +29,8 @@ interface Helpers {
   meta(path: string): object;
   /** Stands for `URL` in `new URL(name, import.meta.url)`. */
   readonly FileUrl: unknown;
+  /** The same if the name is neither a literal nor a template, so that no bundler follows it. */
+  readonly ComposedUrl: unknown;
   /** The value of an import of a file's URL. */
   fileUrl(pathname: string): string;
   builtin(name: string): unknown;
@@ -51,6 +53,15 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
   const env = { MODE: mode, PROD: mode === "production", DEV: mode !== "production", SSR: false, BASE_URL: "/", ...proc.env };
   const imported = new Map<string, object>();
   const namespace = (exports: object): object => Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" });
+  const urlClass = (isWritten: boolean): unknown =>
+    new Proxy(URL, {
+      construct(_, [name, base]: string[]) {
+        const url = new URL(name!, base);
+        if (url.origin === origin) url.pathname = pathBesideModule(proc, url, new URL(base!), isWritten);
+        noteFileUrl(proc, url);
+        return url;
+      },
+    });
   return {
     globals,
     get global() {
@@ -66,14 +77,8 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
       const url = origin + urlPathOfModule(proc, path);
       return { url, env, resolve: (name: string) => new URL(name, url).href };
     }),
-    FileUrl: new Proxy(URL, {
-      construct(_, [name, base]: string[]) {
-        const url = new URL(name!, base);
-        if (url.origin === origin) url.pathname = publishedPath(proc, url, new URL(base!));
-        noteFileUrl(proc, url);
-        return url;
-      },
-    }),
+    FileUrl: urlClass(true),
+    ComposedUrl: urlClass(false),
     fileUrl: (pathname) => publishedPath(proc, new URL(pathname, origin)),
     builtin,
     module: (path, make) => ({ run: (...args) => evaluateModule(proc, path, () => Object.values(make())[0]!(...args)) }),

@@ -162,9 +162,11 @@ function tagNamespace({ callee, arguments: [target] }: CallExpression, text: Map
 }
 
 /** Lets the simulation know that `new URL(name, import.meta.url)` means a file of the project. */
-function markFileUrl({ callee, arguments: [, base] }: NewExpression, text: MappedText): void {
+function markFileUrl({ callee, arguments: [name, base] }: NewExpression, text: MappedText): void {
   const isOfModule = base?.type === "MemberExpression" && base.object.type === "MetaProperty";
-  if (isOfModule && callee.type === "Identifier" && callee.name === "URL") text.replace(callee, `${helpers}.FileUrl`);
+  const isWritten = name?.type === "Literal" || name?.type === "TemplateLiteral";
+  if (isOfModule && callee.type === "Identifier" && callee.name === "URL")
+    text.replace(callee, `${helpers}.${isWritten ? "FileUrl" : "ComposedUrl"}`);
 }
 
 /** Libraries find the global object with `Function("return this")()`, which would give that of Node.js. */

@@ -63,9 +63,10 @@ function requirePlainBuild(file: string, scripts: object, mode: Mode): void {
   );
 }
 
-function builds({ file, root, inputs }: ViteConfig, html: string): boolean {
+/** The real paths of the files that may be the pages of a build. */
+export function pagesOf({ file, root, inputs }: ViteConfig): string[] {
   const pages = [join(root, "index.html"), ...inputs.flatMap((input) => [resolve(dirname(file), input), join(root, input)])];
-  return pages.some((page) => realPathOf(page) === html);
+  return pages.flatMap((page) => realPathOf(page) ?? []);
 }
 
 /** The configuration beside an HTML file, or else the nearest one above it if that builds the file. `html`: a real path. @throws BundleError */
@@ -85,7 +86,7 @@ export async function findViteConfig(html: string, mode: Mode): Promise<FoundCon
     return { configError: settings };
   }
   const config = { ...settings, base: baseInScripts(scripts) ?? settings.base, file };
-  if (!isBeside && !builds(config, html)) return {};
+  if (!isBeside && !pagesOf(config).includes(html)) return {};
   requirePlainBuild(file, scripts, mode);
   reportPaths(config.files);
   const reader = config.files.find((one) => readsOutside.test(readFileSync(one, "utf8")));

@@ -24,6 +24,8 @@ export class NamedScripts extends Map<string, string> {
   /** The path at which the site's `folders` are served. */
   readonly rootBase: string;
   readonly folders: readonly string[];
+  /** The files that are named in a form that makes Vite bundle them. It copies any other script as it is. */
+  readonly asWorkers: Set<string> = new Set();
 
   constructor(base: string, rootBase: string, folders: readonly string[]) {
     super();
@@ -56,16 +58,25 @@ function fileBeside(file: string, name: string): string | undefined {
   return firstFile([other, other.replace(/js$/, "ts")]);
 }
 
-/** The files beside the module `file` whose URLs its text makes. As in Vite, a template that begins with text names every file that fits it. */
-export function filesNamedIn(text: string, file: string): Link[] {
+/** The scripts that the text of `file` names inside the call of a worker's constructor. `top`: see `filesNamedIn`. */
+export function workersNamedIn(text: string, file: string, top?: string): string[] {
+  const calls = text.match(/\bnew\s+(?:Shared)?Worker\s*\(\s*(?:\/\*[^*]*\*\/\s*|\/\/.*\s*)*new\s+URL\([^)]*\)/g) ?? [];
+  return filesNamedIn(calls.join(), file, top).map(([, one]) => one);
+}
+
+/**
+ * The files whose URLs the text of the module `file` makes. As in Vite, a template that begins with text names every file that fits it.
+ * `top`: the folder that "/" means, if a bundler follows such a name.
+ */
+export function filesNamedIn(text: string, file: string, top?: string): Link[] {
   const expand = (name: string): string[] =>
-    name.includes("${") ? globSync(name.replace(/(?:\$\{[^}]*\})+/g, "*"), { cwd: dirname(file) }) : [name];
+    name.includes("${") && !name.startsWith("/")
+      ? globSync(name.replace(/(?:\$\{[^}]*\})+/g, "*"), { cwd: dirname(file) })
+      : [name];
   // Vite leaves a URL with this comment as it is.
-  const names = namesOfUrls(text.replace(/\/\*\s*@vite-ignore\s*\*\//g, "0")).filter(
-    (name) => !name.startsWith("/") && !name.startsWith("${"),
-  );
+  const names = namesOfUrls(text.replace(/\/\*\s*@vite-ignore\s*\*\//g, "0")).filter((name) => !name.startsWith("${"));
   return names.flatMap(expand).flatMap((name): Link[] => {
-    const other = fileBeside(file, name);
+    const other = name.startsWith("/") ? top && fileBeside(file, join(top, name)) : fileBeside(file, name);
     return other === undefined ? [] : [[name, other]];
   });
 }

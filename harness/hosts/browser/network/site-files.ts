@@ -12,7 +12,7 @@ import { notice } from "../../nodejs/diagnostics/notices.ts";
 import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
-import { isNamedBy, lackOfBuild } from "../bundle/build-files.ts";
+import { followedPath, lackOfBuild } from "../bundle/build-files.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsAt, reservedPrefix, topOf, urlPathOf } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
@@ -73,12 +73,18 @@ export function urlPathOfModule(proc: AppProcess, path: string): string {
   return sites.get(proc)?.code.packed.site?.urls?.[path] ?? urlPathOf(path);
 }
 
-/** The path that the code of the process gets for the URL of a file. `module`: the URL to which its name was relative, unless it was imported. */
-export function publishedPath(proc: AppProcess, url: URL, module?: URL): string {
+/** The path that the code of the process gets for a URL that it has imported. */
+export function publishedPath(proc: AppProcess, url: URL): string {
   const site = sites.get(proc);
-  const build = site?.code.packed.site?.build;
-  const isFollowed = build === undefined || module === undefined || isNamedBy(build, module, url);
-  return isFollowed && site !== undefined ? site.deployment.publish(site.code, url) : url.pathname;
+  return site?.deployment.publish(site.code, url) ?? url.pathname;
+}
+
+/** The same for a URL that it has made from the URL of a module. `isWritten`: its name is a literal or a template in the call. */
+export function pathBesideModule(proc: AppProcess, url: URL, module: URL, isWritten: boolean): string {
+  const build = sites.get(proc)?.code.packed.site?.build;
+  if (build === undefined) return publishedPath(proc, url);
+  const followed = isWritten ? followedPath(build, module, url) : undefined;
+  return followed === undefined ? url.pathname : publishedPath(proc, new URL(followed, url));
 }
 
 type Scope = Pick<NetworkScope, "app" | "url" | "baseUrl">;

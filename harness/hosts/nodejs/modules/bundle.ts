@@ -67,10 +67,10 @@ export interface PackedSite {
 
 /** The files that a bundler would copy, besides those whose URLs are imported. */
 export interface PackedBuild {
-  /** By the path of a module: the files that it names with `new URL(…, import.meta.url)`, in a form that a bundler follows. */
-  readonly named: Readonly<Record<string, readonly string[]>>;
-  /** The folders that are copied whole. Undefined if they are not known. */
-  readonly publicFolders?: readonly string[] | undefined;
+  /** By the path of a module, and then by a path that it names with `new URL(…, import.meta.url)`: the path of the file. */
+  readonly named: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The public folder and the pages, which keep their URLs. Undefined if they are not known. */
+  readonly kept?: readonly string[] | undefined;
 }
 
 export interface PackedDocument {
