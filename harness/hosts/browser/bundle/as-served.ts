@@ -52,6 +52,7 @@ export function linkModules(
   importMap: ImportMap | undefined,
 ): Map<string, LinkedModule> {
   const modules = new Map<string, LinkedModule>();
+  const hasMap = importMap?.isEmpty === false;
   for (const [input, { imports, format }] of Object.entries(inputs)) {
     const file = resolve(from, input);
     const links = [...(namedBy.get(file) ?? [])];
@@ -63,7 +64,8 @@ export function linkModules(
       else if (!isUrl(original)) {
         const mapped = importMap?.find(original, file);
         // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
-        if (mapped === undefined && kind === "import-statement") unmapped ??= original;
+        const isNeeded = kind === "import-statement" || (kind === "dynamic-import" && hasMap && isInPackage(resolve(from, path)));
+        if (mapped === undefined && isNeeded) unmapped ??= original;
         if (mapped?.pathname !== undefined) links.push([mapped.pathname, resolve(from, path)]);
       }
       // A browser can import JSON with an attribute.
@@ -72,7 +74,7 @@ export function linkModules(
         links.push([original, resolve(from, path)]);
       }
     }
-    if (importMap?.isEmpty !== false) {
+    if (!hasMap) {
       modules.set(file, { needsBundler: needsBundler || unmapped !== undefined, links });
       continue;
     }
@@ -80,14 +82,19 @@ export function linkModules(
     const isUnfit = format === "cjs" || (needsBundler && isInPackage(file));
     const ofImport =
       unmapped && `imports "${unmapped}", which a browser would not find through the page's import map; add the name to the map`;
-    const problem = isUnfit ? "is not an ES module that a browser can load; use the package's build for browsers" : ofImport;
+    const problem = isUnfit
+      ? "is not an ES module that a browser can load; use the package's ES module for browsers, or a classic script element"
+      : ofImport;
     modules.set(file, { needsBundler: needsBundler && !isInPackage(file), problem, links });
   }
   return modules;
 }
 
 /** By its real path: the path of the URL of each file that a browser reaches from `starts`. Undefined if one of them needs a bundler. */
-function urlsAsServed(starts: readonly Link[], modules: ReadonlyMap<string, LinkedModule>): Map<string, string> | undefined {
+export function urlsAsServed(
+  starts: readonly Link[],
+  modules: ReadonlyMap<string, LinkedModule>,
+): Map<string, string> | undefined {
   const urls = new Map(starts.map(([pathname, file]) => [file, pathname]));
   // The loop also sees what is added meanwhile.
   for (const [file, pathname] of urls) {

@@ -7,18 +7,20 @@
  * fail in a build, even if other code has named the same file.
  */
 
-import { readFileSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { statSync } from "node:fs";
+import { dirname, relative, resolve } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import { BundleError, type PackedBuild, type PackedProgram, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
-import { isTypeScript } from "../../nodejs/modules/resolve.ts";
-import type { Link } from "./as-served.ts";
+import { type Link, type LinkedModule, urlsAsServed } from "./as-served.ts";
 import { pathOfUrl, urlPathOf } from "./urls.ts";
-import { pagesOf, type ViteConfig } from "./vite-config.ts";
+import { isPublic, pagesOf, type ViteConfig } from "./vite-config.ts";
+import { readsMetaEnv } from "./vite-needs.ts";
+import type { NamedScripts } from "./workers.ts";
 
 /** What a build of an HTML source would have. `namedBy`: the files whose URLs each module makes. */
 export function describeBuild(
   namedBy: readonly (readonly [module: string, links: readonly Link[]])[],
+  scripts: NamedScripts,
   config: ViteConfig | undefined,
   root: string,
 ): PackedBuild {
@@ -33,7 +35,7 @@ export function describeBuild(
     }
   }
   const kept = config && [...(config.publicDir ? [config.publicDir] : []), ...pagesOf(config)].map(simulated);
-  return { named: Object.fromEntries(named), kept };
+  return { named: Object.fromEntries(named), kept, inlined: config && inlinedScripts(config, scripts).map(simulated) };
 }
 
 /** The path of the module URL for a URL that the module at the URL `module` has made. Undefined if a bundler does not follow it. */
@@ -42,15 +44,37 @@ export function followedPath({ named }: PackedBuild, module: URL, { pathname }: 
   return path && (pathOfUrl(pathname) === undefined ? urlPathOf(path) : pathname);
 }
 
-/**
- * For a script that Vite copies as it is. `modules`: the number of files in its bundle.
- * @throws BundleError if it could not run in that form
- */
-export function checkCopiedScript({ publicDir }: ViteConfig, file: string, modules: number): void {
-  if (publicDir && file.startsWith(join(publicDir, sep))) return;
-  if (modules === 1 && !isTypeScript(file) && !readFileSync(file, "utf8").includes("import.meta.env")) return;
-  const advice = 'import it with "?worker&url", or write new Worker(new URL("…", import.meta.url)) as one expression';
+interface CopiedScript {
+  readonly code: string;
+  readonly modules: ReadonlyMap<string, LinkedModule>;
+  /** The files whose URLs it makes. */
+  readonly namedFiles: readonly string[];
+}
+
+/** For a script that Vite copies as it is. Only a public script can import others. @throws BundleError if it could not run in that form */
+export function checkCopiedScript(config: ViteConfig, file: string, { code, modules, namedFiles }: CopiedScript): void {
+  const imported = new Map(
+    [...modules].map(([one, module]) => [one, { ...module, links: module.links.filter(([, to]) => !namedFiles.includes(to)) }]),
+  );
+  const reached = [...(urlsAsServed([["/", file]], imported)?.keys() ?? [])];
+  const areServed = reached.length === 1 || (reached.length > 1 && reached.every((one) => isPublic(config, one)));
+  if (areServed && !readsMetaEnv.test(code)) return;
+  const advice =
+    'outside public, import it with "?worker&url", or write new Worker(new URL("…", import.meta.url)) as one expression';
   throw new BundleError(`${relative(process.cwd(), file)} needs to be bundled, but Vite would only copy it; ${advice}`);
+}
+
+/** The scripts that Vite would turn into data: URLs. */
+function inlinedScripts(config: ViteConfig, scripts: NamedScripts): string[] {
+  const copied = [...new Set(scripts.values())].filter((file) => !scripts.asWorkers.has(file) && !isPublic(config, file));
+  return copied.filter((file) => statSync(file).size < config.inlineLimit);
+}
+
+/** Why a service worker could not be registered from the file `path` in a build. Undefined if it could. */
+export function problemOfRegistering({ site }: PackedProgram, path: string): string | undefined {
+  if (site?.build?.inlined?.includes(path) !== true) return undefined;
+  const problem = `Vite would turn the small file ${path.slice("/app/".length)} into a data: URL, from which no service worker can be registered`;
+  return `${problem}; import it with "?worker&url", serve it from public, or test the build`;
 }
 
 /** For a URL without a hash, at which the simulation has the file `path`: why a build would not have it. Undefined if a build may have it. */
@@ -58,6 +82,6 @@ export function lackOfBuild({ site, entry }: PackedProgram, url: URL, path: stri
   if (site?.build === undefined) return undefined;
   const isKept = site.build.kept?.some((one) => `${path}/`.startsWith(`${one}/`)) ?? true;
   if (pathOfUrl(url.pathname) === undefined && (isKept || path === entry)) return undefined;
-  const problem = `${path.slice("/app/".length)} is requested by a URL that a bundler does not follow, so a build would lack that file`;
+  const problem = `${path.slice("/app/".length)} is requested by a URL that a bundler does not follow, so a build may lack that file`;
   return `${problem}; write its relative path in new URL("…", import.meta.url), serve it from public, or test the build`;
 }

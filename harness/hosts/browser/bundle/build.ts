@@ -34,6 +34,7 @@ import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfScript } from "./site.ts";
 import { urlPathOf } from "./urls.ts";
 import { variablesIn } from "./variables.ts";
+import { isPublic } from "./vite-config.ts";
 import { baseVariableOf, checkConstants, definedVariablesIn } from "./vite-needs.ts";
 import { defaultEnvPrefixes } from "./vite-settings.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
@@ -134,9 +135,10 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const [allModules, allNamed] = [new Map(modules), [...namedBy]];
   const bundleWorker = async (file: string): Promise<WorkerBundle> => {
     const bundled = await bundleOne(file, ofWorker, named);
-    if (config !== undefined && !named.asWorkers.has(file)) checkCopiedScript(config, file, bundled.modules.size);
+    const isCopied = config !== undefined && !named.asWorkers.has(file);
+    if (isCopied) checkCopiedScript(config, file, bundled);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
-    allNamed.push(...bundled.namedBy);
+    if (!isCopied || isPublic(config, file)) allNamed.push(...bundled.namedBy);
     return {
       ...bundled,
       codeHash: await hashOfCode(bundled.code, bundled.paths),
@@ -153,7 +155,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     (folder) => rootBase === undefined || folder === html!.site.top || folder !== dirname(html!.file),
   );
   const folders = served.map((folder) => toSimulatedPath(folder, root).replace(/\/$/, ""));
-  const build = html !== undefined && urls === undefined ? describeBuild(allNamed, config, root) : undefined;
+  const build = html !== undefined && urls === undefined ? describeBuild(allNamed, named, config, root) : undefined;
   const site = { base, rootBase, folders, urls, build };
   const name = joinHash(hash, [
     ...Object.entries(workers).map(([url, one]) => `${url} ${"error" in one ? one.error : one.hash}`),

@@ -18,7 +18,7 @@ import { mapBeside } from "./built-maps.ts";
 import { ImportMap } from "./import-map.ts";
 import type { Mode } from "./project.ts";
 import { type Site, siteOfHtml } from "./site.ts";
-import { type FoundConfig, findViteConfig } from "./vite-config.ts";
+import { type FoundConfig, findViteConfig, isPublic, type ViteConfig } from "./vite-config.ts";
 import { checkPlugins } from "./vite-needs.ts";
 
 export interface HtmlPage extends FoundConfig {
@@ -29,6 +29,7 @@ export interface HtmlPage extends FoundConfig {
   readonly modules: readonly string[];
   /** The modules of its script elements, each with the path of its URL. */
   readonly starts: readonly Link[];
+  /** Empty for a source of Vite, which ignores the map. */
   readonly importMap: ImportMap;
   /** The first module of the app, whose tsconfig.json counts. */
   readonly main: string | undefined;
@@ -89,7 +90,7 @@ function filesAt(src: string, pathname: string, { file, base, rootBase = base, s
 }
 
 /** Reads the script elements of a page. `url`: its base URL. @throws BundleError */
-function readScripts(document: DefaultTreeAdapterTypes.Document, url: string, page: Place) {
+function readScripts(document: DefaultTreeAdapterTypes.Document, url: string, page: Place, config?: ViteConfig) {
   const { file, base, rootBase } = page;
   const [starts, inline, scripts] = [[] as Link[], new Map<string, string>(), [] as PackedDocument["scripts"][number][]];
   const importMap = new ImportMap(url, (src, pathname) => filesAt(src, pathname, page));
@@ -97,9 +98,17 @@ function readScripts(document: DefaultTreeAdapterTypes.Document, url: string, pa
   for (const { attrs, childNodes, sourceCodeLocation } of elementsIn(document, "script")) {
     const { type, src, nomodule } = Object.fromEntries(attrs.map(({ name, value }) => [name, value]));
     const content = (childNodes[0] as { value?: string } | undefined)?.value ?? "";
-    if (type === "importmap") importMap.add(content);
-    if (!isScriptType(type) || nomodule !== undefined) continue;
     const line = sourceCodeLocation!.startTag!.endLine;
+    const refuse = (problem: string): never => {
+      throw new BundleError(`${relative(process.cwd(), file)}:${line}: ${problem}`);
+    };
+    if (type === "importmap" && config === undefined)
+      try {
+        importMap.add(content);
+      } catch (error) {
+        refuse(`expected an import map in JSON, which has no comments or trailing commas; ${(error as Error).message}`);
+      }
+    if (!isScriptType(type) || nomodule !== undefined) continue;
     if (src === undefined) {
       const text = "\n".repeat(line - 1) + content;
       if (type !== "module") scripts.push({ text, file });
@@ -118,8 +127,10 @@ function readScripts(document: DefaultTreeAdapterTypes.Document, url: string, pa
     if (found === undefined && type === "module") {
       const advice =
         'correct its path; if the app is built with a `base`, end the role\'s `url` with it, as in "https://app.test/base/"; for a page in a subfolder of a build, name its source, or build with `--base ./`';
-      throw new BundleError(`${relative(process.cwd(), file)}:${line}: there is no file for the script "${src}"; ${advice}`);
+      refuse(`there is no file for the script "${src}"; ${advice}`);
     }
+    if (found !== undefined && type !== "module" && config !== undefined && !isPublic(config, found))
+      refuse(`Vite would leave the script "${src}" out of a build; add type="module", or serve it from public`);
     hasScriptAtTop ||= found !== undefined && /^\/(?!\/)/.test(src) && !src.startsWith(rootBase ?? base);
     // The app's server may generate a classic script.
     if (found === undefined) scripts.push({ url: src });
@@ -151,7 +162,12 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string, mod
   const url = baseUrl ?? ownUrl;
   const base = new URL(".", url).pathname;
   const rootBase = rootBaseOf(file, site.top, base);
-  const { starts, inline, scripts, importMap, hasScriptAtTop } = readScripts(document, url, { file, base, rootBase, site });
+  const { starts, inline, scripts, importMap, hasScriptAtTop } = readScripts(
+    document,
+    url,
+    { file, base, rootBase, site },
+    vite.config,
+  );
   const isAtTop = baseUrl === undefined && (vite.config === undefined ? hasScriptAtTop : vite.config.base === "/");
   const modules = starts.map(([, one]) => one);
   const main = modules.find((one) => !one.startsWith(file));

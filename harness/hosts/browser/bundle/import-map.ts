@@ -1,7 +1,6 @@
 /** The import maps of a page, which lead the names of packages to URLs. */
 
 import { sep } from "node:path";
-import { orElse } from "../../../text/or-else.ts";
 
 /** Where an import map sends a name. */
 export interface MappedName {
@@ -43,9 +42,9 @@ export class ImportMap {
     return this.imports.size + this.scopes.size === 0;
   }
 
-  /** As in a browser, a map that is not valid is ignored, and the first entry for a name counts. */
+  /** As in a browser, the first entry for a name counts. @throws SyntaxError */
   add(text: string): void {
-    const { imports, scopes } = Object(orElse(() => JSON.parse(text), {}));
+    const { imports, scopes } = Object(JSON.parse(text));
     const addTo = (entries: Entries, given: unknown): void => {
       for (const [name, target] of Object.entries(Object(given))) entries.getOrInsert(name, String(target));
     };

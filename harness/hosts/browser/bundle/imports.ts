@@ -114,10 +114,10 @@ class Imports {
     return { path: name, namespace: missingNamespace };
   }
 
-  /** The site's own copy of a package, if the import map names one. Vite ignores the map. @throws BundleError */
+  /** The site's own copy of a package, if the import map names one. @throws BundleError */
   private async findMapped(name: string, importer: string, kind: OnResolveArgs["kind"]): Promise<OnResolveResult | undefined> {
     const { html, isWorker } = this.options;
-    if (html === undefined || html.config !== undefined || isPath(name) || kind === "require-call") return undefined;
+    if (html === undefined || isPath(name) || kind === "require-call") return undefined;
     const mapped = html.importMap.find(name, importer);
     if (mapped === undefined) return undefined;
     const refuse = (file: string, problem: string): never => {

@@ -75,7 +75,7 @@ describe("a package that an import map leads to a folder of the site", () => {
   });
 
   it("is refused if it imports an installed package that the map lacks", async () => {
-    const files = { "vendor/lib.js": 'import "dep";', "node_modules/dep/index.js": "" };
+    const files = { "vendor/lib.js": 'await import("dep");', "node_modules/dep/index.js": "" };
     await expect(run(files)).rejects.toThrow('lib.js imports "dep", which a browser would not find');
     expect((await run({ ...files, "node_modules/lib/index.js": 'import "dep";' }, { replace: { lib: "lib" } })).run.verdict).toBe(
       "valid",
@@ -92,6 +92,11 @@ describe("a package that an import map leads to a folder of the site", () => {
       "node_modules/lib/index.js": "module.exports = 1;",
     };
     await expect(run(files)).rejects.toThrow(message);
+  });
+
+  it("is refused if the map is not JSON", async () => {
+    const files = { "index.html": common["index.html"].replace('.js" }', '.js", }') };
+    await expect(run(files)).rejects.toThrow("index.html:1: expected an import map in JSON");
   });
 
   it("is the installed one for Vite", async () => {
@@ -134,6 +139,7 @@ describe("a file beside the worker of a source", () => {
   it.each([
     ['new Worker(new URL("./other.js", import.meta.url));', ""],
     ["", 'new Worker(new URL("/src/other.js", import.meta.url));'],
+    ["", "fetch(import.meta.url);"],
     ["onmessage = ({ data }) => importScripts(data);", 'import url from "./src/other.js?url"; worker.postMessage(url);'],
     ['if (self.name === "") new Worker(location.href, { name: "second" });', ""],
     ['if (self.name === "") new Worker(import.meta.url, { name: "second" });', ""],
@@ -151,16 +157,43 @@ it.each([
 });
 
 describe("a script that Vite copies as it is", () => {
-  const run = (page, task) =>
-    runPage({ page, role: { page: "./index.html" }, files: { ...vite(), "task.js": task, "dep.js": "" } });
+  const run = (page, task, files = {}) =>
+    runPage({ page, role: { page: "./index.html" }, files: { ...vite(), "task.js": task, "dep.js": "", ...files } });
   const viaVariable = 'const url = new URL("./task.js", import.meta.url); new Worker(url, { type: "module" });';
 
   it.each([
     [viaVariable, 'import "./dep.js";'],
-    [viaVariable, "import.meta.env.MODE;"],
+    [viaVariable, "console.log(import.meta.env.MODE);"],
     ['import url from "./task.js?url"; navigator.serviceWorker.register(url, { type: "module" });', 'import "./dep.js";'],
   ])("has no verdict if it needs to be bundled: %s %s", async (page, task) => {
     expect((await run(page, task)).run.unknown).toContain("task.js needs to be bundled, but Vite would only copy it");
+  });
+
+  it.each([
+    ["./near.js", "valid"],
+    ["../dep.js", "unknown"],
+    ["lib", "unknown"],
+  ])("is in public, and imports %s: the run is %s", async (name, verdict) => {
+    const files = { "public/sw.js": `import "${name}";`, "public/near.js": "", "node_modules/lib/index.js": "" };
+    expect((await run('navigator.serviceWorker.register("/sw.js", { type: "module" });', "", files)).run.verdict).toBe(verdict);
+  });
+
+  it("gets no file beside it", async () => {
+    const { run: result } = await run(viaVariable, 'fetch(new URL("./dep.js", import.meta.url));');
+    expect(result.unknown).toContain("dep.js is requested by a URL that a bundler does not follow");
+  });
+
+  it("is a service worker only if it is too large for a data: URL", async () => {
+    const page = 'navigator.serviceWorker.register(new URL("./task.js", import.meta.url));';
+    expect((await run(page, "")).run.unknown).toContain("Vite would turn the small file task.js into a data: URL");
+    expect((await run(page, " ".repeat(4096))).run.verdict).toBe("valid");
+    expect((await run(page, "", vite({ build: { assetsInlineLimit: 0 } }))).run.verdict).toBe("valid");
+  });
+
+  it("is a classic script element only in public", async () => {
+    const files = { "index.html": '<script src="/task.js"></script>' };
+    await expect(run("", "", files)).rejects.toThrow('index.html:1: Vite would leave the script "/task.js" out of a build');
+    expect((await run("", "", { ...files, "public/task.js": 'console.log("runs");' })).lines("tab")).toEqual(["runs"]);
   });
 
   it.each([

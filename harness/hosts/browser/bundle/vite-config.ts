@@ -1,7 +1,7 @@
 /** Finds the configuration with which Vite builds a page. */
 
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { readsOutside, reportInputs, reportPaths } from "../../common/inputs.ts";
 import { realPathOf } from "../../common/paths.ts";
 import { BundleError, rootOf } from "../../nodejs/modules/bundle.ts";
@@ -62,6 +62,10 @@ function requirePlainBuild(file: string, scripts: object, mode: Mode): void {
     `${relative(process.cwd(), file)}: the project's scripts build with ${choices[0]}, which seedquake does not pass to Vite; ${advice}`,
   );
 }
+
+/** Whether a file is in the folder that a build copies whole. */
+export const isPublic = ({ publicDir }: ViteConfig, file: string): boolean =>
+  publicDir !== "" && file.startsWith(join(publicDir, sep));
 
 /** The real paths of the files that may be the pages of a build. */
 export function pagesOf({ file, root, inputs }: ViteConfig): string[] {

@@ -19,7 +19,7 @@ const envMember = /^(?:import\.meta|process)\.env\./;
 /** How a bundle reads `process.env.A`, or `{ A, B } = process.env`. */
 const readOfProcessEnv = new RegExp(`(?<=${helpers}\\.env\\??\\.)\\w+|\\{[^{}]*\\}(?= = ${helpers}\\.env\\b(?![.?[]))`, "g");
 /** How a bundle reads `import.meta.env`. */
-const readsMetaEnv = /\.meta\("[^"]*"\)\??\.env\b/;
+export const readsMetaEnv: RegExp = /\.meta\("[^"]*"\)\??\.env\b/;
 
 function refuse({ file }: ViteConfig, problem: string): never {
   throw new BundleError(`${relative(process.cwd(), file)} ${problem}`);

@@ -27,6 +27,8 @@ export interface ViteSettings {
   /** The beginnings of the names of those variables in env files that a page may see. */
   readonly envPrefixes: readonly string[];
   readonly base: string;
+  /** In bytes. A smaller file becomes a data: URL. */
+  readonly inlineLimit: number;
   /** The entries of the build, as they are written. */
   readonly inputs: readonly string[];
   /**
@@ -133,6 +135,7 @@ async function readSettings() {
     envDir: config.envDir,
     envPrefixes,
     base: config.base,
+    inlineLimit: typeof config.build.assetsInlineLimit === "function" ? 2 ** 32 : Number(config.build.assetsInlineLimit),
     inputs: [input, client.input].flatMap((one) => (typeof one === "string" ? one : Object.values(one ?? {}))),
     defined: Object.entries(define).flatMap(([key, value]) => [
       key,

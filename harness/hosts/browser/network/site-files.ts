@@ -12,7 +12,7 @@ import { notice } from "../../nodejs/diagnostics/notices.ts";
 import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
-import { followedPath, lackOfBuild } from "../bundle/build-files.ts";
+import { followedPath, lackOfBuild, problemOfRegistering } from "../bundle/build-files.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsAt, reservedPrefix, topOf, urlPathOf } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
@@ -44,13 +44,15 @@ interface Site {
   readonly requesters: Map<string, Code[]>;
   /** By the path of each URL that was made from `import.meta.url`: the line that made it. */
   readonly lines: Map<string, string | undefined>;
+  /** The paths of the values of `import.meta.url`. In a build, each is the URL of a bundle. */
+  readonly ofModules: Set<string>;
 }
 
 const sites = new WeakMap<AppProcess, Site>();
 
 /** Lets a process fetch the files of the project that `code` comes from. */
 export function serveFilesOf(proc: AppProcess, code: Code, deployment: Deployment): void {
-  sites.set(proc, { code, deployment, requesters: new Map(), lines: new Map() });
+  sites.set(proc, { code, deployment, requesters: new Map(), lines: new Map(), ofModules: new Set() });
 }
 
 /**
@@ -70,7 +72,10 @@ export function noteFileUrl(proc: AppProcess, url: URL): void {
 
 /** The path of `import.meta.url` in the module at this path. */
 export function urlPathOfModule(proc: AppProcess, path: string): string {
-  return sites.get(proc)?.code.packed.site?.urls?.[path] ?? urlPathOf(path);
+  const site = sites.get(proc);
+  const pathname = site?.code.packed.site?.urls?.[path] ?? urlPathOf(path);
+  site?.ofModules.add(pathname);
+  return pathname;
 }
 
 /** The path that the code of the process gets for a URL that it has imported. */
@@ -117,12 +122,12 @@ export function siteFileAt(scope: Scope, url: URL, pageVersion?: Code): Buffer |
 }
 
 /** Observes a request of a source for a file that its build would not have at that URL. */
-export function checkBuildHas(scope: Scope, url: URL): void {
+function checkBuildHas(scope: Scope, url: URL): void {
   const site = sites.get(scope.app);
   if (site?.code.packed.site?.build === undefined || url.origin !== scope.url.origin) return;
   const { code, deployment } = site;
-  // A URL with a hash comes from the bundler. In a worker, `import.meta.url` means its own script.
-  if (deployment.withoutHash(url) !== url || url.pathname === deployment.withoutHash(scope.url).pathname) return;
+  // A URL with a hash comes from the bundler.
+  if (deployment.withoutHash(url) !== url || site.ofModules.has(url.pathname)) return;
   // In code, a TypeScript worker may be named with .js.
   const served = deployment.find(
     code,
@@ -132,6 +137,15 @@ export function checkBuildHas(scope: Scope, url: URL): void {
   );
   const sentence = served && lackOfBuild(served.version.packed, url, served.found);
   if (sentence !== undefined) notice("missing-file", sentence, site.lines.get(url.pathname), { place: served!.found });
+}
+
+/** Observes the registration of a service worker that would fail in a build. */
+export function checkRegistration(scope: Scope, url: URL): void {
+  checkBuildHas(scope, url);
+  const site = sites.get(scope.app);
+  const path = site && pathOfUrl(site.deployment.withoutHash(url).pathname);
+  const sentence = path && problemOfRegistering(site.code.packed, path);
+  if (sentence) notice("missing-file", sentence, undefined, { place: path });
 }
 
 /** The URL of a request, which may be relative. @throws a TypeError for an invalid URL. */

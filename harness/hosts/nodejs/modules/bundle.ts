@@ -71,6 +71,8 @@ export interface PackedBuild {
   readonly named: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The public folder and the pages, which keep their URLs. Undefined if they are not known. */
   readonly kept?: readonly string[] | undefined;
+  /** The scripts that would become data: URLs. */
+  readonly inlined?: readonly string[] | undefined;
 }
 
 export interface PackedDocument {
