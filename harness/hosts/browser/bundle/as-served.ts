@@ -26,8 +26,11 @@ export type Link = readonly [name: string, file: string];
 
 export interface LinkedModule {
   readonly needsBundler: boolean;
-  /** In a page with an import map: why a browser could not load the module, and what to do. */
-  readonly problem?: string | undefined;
+  readonly isCommonJs: boolean;
+  /** A package that it imports, and that no import map has. */
+  readonly unmapped: string | undefined;
+  /** The files that it imports through an import map. */
+  readonly mappedFiles: readonly string[];
   /** Its imports, and the files whose URLs it makes. */
   readonly links: readonly Link[];
 }
@@ -52,54 +55,48 @@ export function linkModules(
   importMap: ImportMap | undefined,
 ): Map<string, LinkedModule> {
   const modules = new Map<string, LinkedModule>();
-  const hasMap = importMap?.isEmpty === false;
   for (const [input, { imports, format }] of Object.entries(inputs)) {
     const file = resolve(from, input);
-    const links = [...(namedBy.get(file) ?? [])];
-    let needsBundler = !isForBrowsers(file);
-    let unmapped: string | undefined;
+    const [links, mappedFiles] = [[...(namedBy.get(file) ?? [])], [] as string[]];
+    let isUnfit = !isForBrowsers(file);
+    let [unmapped, isStatic] = [undefined as string | undefined, false];
     for (const { kind, path, original = path, external, with: attributes } of imports) {
       if (external === true) links.push(...(isUrl(path) ? linksOfPattern(path, file) : []));
       else if (ownModules.has(original)) continue;
       else if (!isUrl(original)) {
-        const mapped = importMap?.find(original, file);
+        const [mapped, found] = [importMap?.find(original, file), resolve(from, path)];
         // A build may keep `require("fs")` or `import("fs")` in code that only Node.js runs.
-        const isNeeded = kind === "import-statement" || (kind === "dynamic-import" && hasMap && isInPackage(resolve(from, path)));
-        if (mapped === undefined && isNeeded) unmapped ??= original;
-        if (mapped?.pathname !== undefined) links.push([mapped.pathname, resolve(from, path)]);
+        if (mapped === undefined && (kind === "import-statement" || (kind === "dynamic-import" && isInPackage(found)))) {
+          unmapped ??= original;
+          isStatic ||= kind === "import-statement";
+        } else if (mapped?.pathname !== undefined) {
+          links.push([mapped.pathname, found]);
+          mappedFiles.push(found);
+        }
       }
       // A browser can import JSON with an attribute.
       else if (kind !== "require-call" && attributes === undefined) {
-        needsBundler ||= basename(unescapeUrl(original)) !== basename(path);
+        isUnfit ||= basename(unescapeUrl(original)) !== basename(path);
         links.push([original, resolve(from, path)]);
       }
     }
-    if (!hasMap) {
-      modules.set(file, { needsBundler: needsBundler || unmapped !== undefined, links });
-      continue;
-    }
-    // A package does not make the page a source.
-    const isUnfit = format === "cjs" || (needsBundler && isInPackage(file));
-    const ofImport =
-      unmapped && `imports "${unmapped}", which a browser would not find through the page's import map; add the name to the map`;
-    const problem = isUnfit
-      ? "is not an ES module that a browser can load; use the package's ES module for browsers, or a classic script element"
-      : ofImport;
-    modules.set(file, { needsBundler: needsBundler && !isInPackage(file), problem, links });
+    const needsBundler = isUnfit || (isStatic && importMap?.isEmpty !== false);
+    modules.set(file, { needsBundler, isCommonJs: format === "cjs", unmapped, links, mappedFiles });
   }
   return modules;
 }
 
-/** By its real path: the path of the URL of each file that a browser reaches from `starts`. Undefined if one of them needs a bundler. */
+/** By its real path: the path of the URL of each file that a browser reaches from `starts`. Undefined if one of them needs a bundler, and is not `exempt`. */
 export function urlsAsServed(
   starts: readonly Link[],
   modules: ReadonlyMap<string, LinkedModule>,
+  exempt: ReadonlySet<string> = new Set(),
 ): Map<string, string> | undefined {
   const urls = new Map(starts.map(([pathname, file]) => [file, pathname]));
   // The loop also sees what is added meanwhile.
   for (const [file, pathname] of urls) {
     const { needsBundler = false, links = [] } = modules.get(file) ?? {};
-    if (needsBundler) return undefined;
+    if (needsBundler && !exempt.has(file)) return undefined;
     for (const [name, next] of links) urls.getOrInsert(next, new URL(name, `http://site${pathname}`).pathname);
   }
   return urls;
@@ -112,13 +109,32 @@ function isInViteProject(html: string, files: Iterable<string>): boolean {
   return [dirname(html), top].some((folder) => viteFileIn(folder) !== undefined);
 }
 
-/** @throws BundleError for a module that a browser could not load through the page's import map */
+/** The files that an import map leads to, and all that they import or name. */
+function mappedIn(modules: ReadonlyMap<string, LinkedModule>): Set<string> {
+  const files = new Set(modules.values().flatMap(({ mappedFiles }) => mappedFiles));
+  for (const file of files) for (const [, next] of modules.get(file)?.links ?? []) files.add(next);
+  return files;
+}
+
+/** For a page with an import map. @throws BundleError for a module that a browser could not load */
 function checkMapped(urls: ReadonlyMap<string, string>, modules: ReadonlyMap<string, LinkedModule>): void {
   for (const [file, pathname] of urls) {
-    const problem = modules.get(file)?.problem;
+    const module = modules.get(file);
     // An installed package at another URL has come through the role's `replace`, and only stands for the copy that is there.
-    if (problem !== undefined && (!isInPackage(file) || isInPackage(pathname)))
-      throw new BundleError(`${relative(process.cwd(), withoutQuery(file))} ${problem}, or test the build`);
+    if (module === undefined || (isInPackage(file) && !isInPackage(pathname))) continue;
+    const refuse = (problem: string): never => {
+      throw new BundleError(
+        `${relative(process.cwd(), withoutQuery(file))} ${problem}; if a bundler builds the page, test the build`,
+      );
+    };
+    if (module.needsBundler || module.isCommonJs)
+      refuse(
+        "is not an ES module that a browser can load; use the package's ES module for browsers, or a classic script element",
+      );
+    if (module.unmapped !== undefined)
+      refuse(
+        `imports "${module.unmapped}", which a browser would not find through the page's import map; add the name to the map`,
+      );
   }
 }
 
@@ -128,12 +144,13 @@ function checkMapped(urls: ReadonlyMap<string, string>, modules: ReadonlyMap<str
  * @throws BundleError
  */
 export function urlsOfPage(
-  html: { readonly file: string; readonly starts: readonly Link[] },
+  html: { readonly file: string; readonly starts: readonly Link[]; readonly importMap: ImportMap },
   scripts: ReadonlyMap<string, string>,
   modules: ReadonlyMap<string, LinkedModule>,
   root: string,
 ): Record<string, string> | undefined {
-  const ofPage = urlsAsServed(html.starts, modules);
+  // What an import map leads to does not make the page a source.
+  const ofPage = urlsAsServed(html.starts, modules, mappedIn(modules));
   if (
     ofPage === undefined ||
     isInViteProject(
@@ -142,7 +159,7 @@ export function urlsOfPage(
     )
   )
     return undefined;
-  checkMapped(ofPage, modules);
+  if (!html.importMap.isEmpty) checkMapped(ofPage, modules);
   // Any string may look like the site URL of a script, so such a script does not make the page a source.
   const inSite = [...scripts].filter(([pathname]) => pathOfUrl(pathname) === undefined).sort();
   const ofWorkers = inSite.flatMap((link) => [...(urlsAsServed([link], modules) ?? [])]);

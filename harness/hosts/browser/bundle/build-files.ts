@@ -58,7 +58,8 @@ export function checkCopiedScript(config: ViteConfig, file: string, { code, modu
   );
   const reached = [...(urlsAsServed([["/", file]], imported)?.keys() ?? [])];
   const areServed = reached.length === 1 || (reached.length > 1 && reached.every((one) => isPublic(config, one)));
-  if (areServed && !readsMetaEnv.test(code)) return;
+  const importsPackage = reached.some((one) => modules.get(one)?.unmapped !== undefined);
+  if (areServed && !importsPackage && !readsMetaEnv.test(code)) return;
   const advice =
     'outside public, import it with "?worker&url", or write new Worker(new URL("…", import.meta.url)) as one expression';
   throw new BundleError(`${relative(process.cwd(), file)} needs to be bundled, but Vite would only copy it; ${advice}`);
@@ -66,14 +67,14 @@ export function checkCopiedScript(config: ViteConfig, file: string, { code, modu
 
 /** The scripts that Vite would turn into data: URLs. */
 function inlinedScripts(config: ViteConfig, scripts: NamedScripts): string[] {
-  const copied = [...new Set(scripts.values())].filter((file) => !scripts.asWorkers.has(file) && !isPublic(config, file));
-  return copied.filter((file) => statSync(file).size < config.inlineLimit);
+  const copied = [...new Set(scripts.values())].filter((file) => scripts.isCopied(file) && !isPublic(config, file));
+  return copied.filter((file) => !scripts.notInlined.has(file) && statSync(file).size < config.inlineLimit);
 }
 
 /** Why a service worker could not be registered from the file `path` in a build. Undefined if it could. */
 export function problemOfRegistering({ site }: PackedProgram, path: string): string | undefined {
   if (site?.build?.inlined?.includes(path) !== true) return undefined;
-  const problem = `Vite would turn the small file ${path.slice("/app/".length)} into a data: URL, from which no service worker can be registered`;
+  const problem = `Vite may turn the file ${path.slice("/app/".length)} into a data: URL, from which no service worker can be registered`;
   return `${problem}; import it with "?worker&url", serve it from public, or test the build`;
 }
 
@@ -83,5 +84,5 @@ export function lackOfBuild({ site, entry }: PackedProgram, url: URL, path: stri
   const isKept = site.build.kept?.some((one) => `${path}/`.startsWith(`${one}/`)) ?? true;
   if (pathOfUrl(url.pathname) === undefined && (isKept || path === entry)) return undefined;
   const problem = `${path.slice("/app/".length)} is requested by a URL that a bundler does not follow, so a build may lack that file`;
-  return `${problem}; write its relative path in new URL("…", import.meta.url), serve it from public, or test the build`;
+  return `${problem}; serve it from public, test the build, or write its relative path in new URL("…", import.meta.url) in a bundled module`;
 }

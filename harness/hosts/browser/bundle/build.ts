@@ -135,7 +135,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const [allModules, allNamed] = [new Map(modules), [...namedBy]];
   const bundleWorker = async (file: string): Promise<WorkerBundle> => {
     const bundled = await bundleOne(file, ofWorker, named);
-    const isCopied = config !== undefined && !named.asWorkers.has(file);
+    const isCopied = config !== undefined && named.isCopied(file);
     if (isCopied) checkCopiedScript(config, file, bundled);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
     if (!isCopied || isPublic(config, file)) allNamed.push(...bundled.namedBy);

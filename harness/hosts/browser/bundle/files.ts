@@ -80,7 +80,11 @@ export class ModuleFiles {
     }
     const query = new URLSearchParams(suffix);
     if (query.has("worker") || query.has("sharedworker")) return { contents: this.workerModule(file, query) };
-    if (query.has("url") && /\.[cm]?js$/.test(file)) this.named.set(urlOfFile(file, this.root), file);
+    if (query.has("url") && /\.[cm]?js$/.test(file)) {
+      this.named.set(urlOfFile(file, this.root), file);
+      this.named.asUrls.add(file);
+      if (query.has("no-inline")) this.named.notInlined.add(file);
+    }
     if (query.has("raw")) return { contents: readCode(file).toString(), loader: "text" };
     // CommonJS serves both `import` and `require`, but esbuild may take a script for an ES module because of its name.
     const exporting = isScript(file) ? "export default" : "module.exports =";

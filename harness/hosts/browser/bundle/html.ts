@@ -89,6 +89,30 @@ function filesAt(src: string, pathname: string, { file, base, rootBase = base, s
   return [...inSite, ...above];
 }
 
+function addImportMap(importMap: ImportMap, text: string, refuse: (problem: string) => never): void {
+  try {
+    importMap.add(text);
+  } catch (error) {
+    refuse(`expected an import map in JSON, which has no comments or trailing commas; ${(error as Error).message}`);
+  }
+  const { movedUrl } = importMap;
+  if (movedUrl !== undefined)
+    refuse(
+      `the import map leads the URL "${movedUrl}" to another file, which seedquake does not follow; import a name, or that file`,
+    );
+}
+
+/** The path at which a build would have its files, if Vite's `base` says so. @throws BundleError if the page's `url` is not below it */
+function topOfBuild({ base, file }: ViteConfig, url: string): string | undefined {
+  // A script of package.json may take a part from a variable.
+  if (!/^\/(?!\/)[^$%]*$/.test(base)) return undefined;
+  const { href, pathname } = new URL(base.replace(/\/?$/, "/"), url);
+  if (url.startsWith(href)) return pathname;
+  throw new BundleError(
+    `${relative(process.cwd(), file)}: the site is built for the base ${pathname}, but the page is at ${url}; give the role \`url: "${href}"\``,
+  );
+}
+
 /** Reads the script elements of a page. `url`: its base URL. @throws BundleError */
 function readScripts(document: DefaultTreeAdapterTypes.Document, url: string, page: Place, config?: ViteConfig) {
   const { file, base, rootBase } = page;
@@ -102,12 +126,7 @@ function readScripts(document: DefaultTreeAdapterTypes.Document, url: string, pa
     const refuse = (problem: string): never => {
       throw new BundleError(`${relative(process.cwd(), file)}:${line}: ${problem}`);
     };
-    if (type === "importmap" && config === undefined)
-      try {
-        importMap.add(content);
-      } catch (error) {
-        refuse(`expected an import map in JSON, which has no comments or trailing commas; ${(error as Error).message}`);
-      }
+    if (type === "importmap" && config === undefined) addImportMap(importMap, content, refuse);
     if (!isScriptType(type) || nomodule !== undefined) continue;
     if (src === undefined) {
       const text = "\n".repeat(line - 1) + content;
@@ -168,7 +187,8 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string, mod
     { file, base, rootBase, site },
     vite.config,
   );
-  const isAtTop = baseUrl === undefined && (vite.config === undefined ? hasScriptAtTop : vite.config.base === "/");
+  const known = vite.config === undefined ? (hasScriptAtTop ? "/" : undefined) : topOfBuild(vite.config, new URL(ownUrl).href);
+  const top = (baseUrl === undefined ? known : undefined) ?? rootBase;
   const modules = starts.map(([, one]) => one);
   const main = modules.find((one) => !one.startsWith(file));
   return {
@@ -180,7 +200,7 @@ export async function readHtmlPage(files: readonly string[], ownUrl: string, mod
     main,
     inline,
     base,
-    rootBase: isAtTop && base !== "/" ? "/" : rootBase,
+    rootBase: top === base ? undefined : top,
     ...vite,
     site,
   };

@@ -53,6 +53,12 @@ export class ImportMap {
       for (const path of this.locate(src).files) addTo(this.scopes.getOrInsert(path, new Map()), given);
   }
 
+  /** An entry that leads one URL of the site to another file. `find` does not follow such entries. */
+  get movedUrl(): string | undefined {
+    const entries = [this.imports, ...this.scopes.values()].flatMap((one) => [...one]);
+    return entries.find(([key, target]) => isUrl(key) && this.locate(key).pathname !== this.locate(target).pathname)?.[0];
+  }
+
   /** Undefined if no entry applies. The innermost scope of the module `importer` counts first, and in a scope the longest entry. */
   find(name: string, importer: string): MappedName | undefined {
     const scopes = [...this.scopes.keys()].filter((path) => isWithin(importer, path, sep)).sort();

@@ -36,6 +36,11 @@ it("a page at a route of its site finds the public files at the top", async () =
   expect((await runPage({ page, role, files: { ...vite(), "public/data.txt": "data" } })).lines("tab")).toEqual(["data"]);
 });
 
+it("a page outside of Vite's base is refused", async () => {
+  const run = runPage({ page: "", role: { page: "./index.html" }, files: vite({ base: "/todo/" }) });
+  await expect(run).rejects.toThrow('give the role `url: "https://app.test/todo/"`');
+});
+
 describe("a package that an import map leads to a folder of the site", () => {
   const code = (name) =>
     `const { status } = await fetch(new URL("./data.bin", import.meta.url)); console.log("${name}", status);`;
@@ -84,19 +89,23 @@ describe("a package that an import map leads to a folder of the site", () => {
 
   it.each([
     ["vendor/lib.js", "which a browser rejects"],
+    ["./vendor/short.js", "short.js is not an ES module that a browser can load"],
     ["./node_modules/lib/index.js", "index.js is not an ES module that a browser can load"],
   ])("is refused if a browser could not load it from %s", async (lib, message) => {
     const files = {
       "index.html": `<script type="importmap">${JSON.stringify({ imports: { lib } })}</script>${html("./page.js")}`,
       "vendor/lib.js": "",
+      "vendor/short.js": 'import "./lib";',
       "node_modules/lib/index.js": "module.exports = 1;",
     };
     await expect(run(files)).rejects.toThrow(message);
   });
 
-  it("is refused if the map is not JSON", async () => {
+  it("is refused if the map is not JSON, or moves a URL", async () => {
     const files = { "index.html": common["index.html"].replace('.js" }', '.js", }') };
     await expect(run(files)).rejects.toThrow("index.html:1: expected an import map in JSON");
+    const moving = { "index.html": common["index.html"].replace('"lib"', '"/lib.js"') };
+    await expect(run(moving)).rejects.toThrow('the import map leads the URL "/lib.js" to another file');
   });
 
   it("is the installed one for Vite", async () => {
@@ -158,11 +167,18 @@ it.each([
 
 describe("a script that Vite copies as it is", () => {
   const run = (page, task, files = {}) =>
-    runPage({ page, role: { page: "./index.html" }, files: { ...vite(), "task.js": task, "dep.js": "", ...files } });
+    runPage({
+      page,
+      role: { page: "./index.html" },
+      files: { ...vite(), "task.js": task, "dep.js": "", "node_modules/lib/index.js": "", ...files },
+    });
   const viaVariable = 'const url = new URL("./task.js", import.meta.url); new Worker(url, { type: "module" });';
 
   it.each([
     [viaVariable, 'import "./dep.js";'],
+    [viaVariable, 'import("lib");'],
+    ['import Task from "./task.js?worker"; import url from "./task.js?url"; new Worker(url, { Task });', 'import "./dep.js";'],
+    [`// new Worker(new URL("./task.js", import.meta.url));\n${viaVariable}`, 'import "./dep.js";'],
     [viaVariable, "console.log(import.meta.env.MODE);"],
     ['import url from "./task.js?url"; navigator.serviceWorker.register(url, { type: "module" });', 'import "./dep.js";'],
   ])("has no verdict if it needs to be bundled: %s %s", async (page, task) => {
@@ -174,7 +190,7 @@ describe("a script that Vite copies as it is", () => {
     ["../dep.js", "unknown"],
     ["lib", "unknown"],
   ])("is in public, and imports %s: the run is %s", async (name, verdict) => {
-    const files = { "public/sw.js": `import "${name}";`, "public/near.js": "", "node_modules/lib/index.js": "" };
+    const files = { "public/sw.js": `import "${name}";`, "public/near.js": "" };
     expect((await run('navigator.serviceWorker.register("/sw.js", { type: "module" });', "", files)).run.verdict).toBe(verdict);
   });
 
@@ -185,8 +201,10 @@ describe("a script that Vite copies as it is", () => {
 
   it("is a service worker only if it is too large for a data: URL", async () => {
     const page = 'navigator.serviceWorker.register(new URL("./task.js", import.meta.url));';
-    expect((await run(page, "")).run.unknown).toContain("Vite would turn the small file task.js into a data: URL");
+    expect((await run(page, "")).run.unknown).toContain("Vite may turn the file task.js into a data: URL");
     expect((await run(page, " ".repeat(4096))).run.verdict).toBe("valid");
+    const imported = 'import url from "./task.js?url&no-inline"; navigator.serviceWorker.register(url);';
+    expect((await run(imported, "")).run.verdict).toBe("valid");
     expect((await run(page, "", vite({ build: { assetsInlineLimit: 0 } }))).run.verdict).toBe("valid");
   });
 

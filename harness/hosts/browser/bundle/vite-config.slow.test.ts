@@ -340,7 +340,7 @@ it("a second page finds the first one, but no public file in its own folder", as
 
 it.each([
   ['{ base: "/todo/" }', "https://app.test/todo/", "/todo/"],
-  ['{ base: "/todo/" }', "https://app.test/", "/"],
+  ['{ base: "/todo/" }', "https://app.test/todo/lists/7", "/todo/"],
   ["{}", "https://app.test/lists/7", "/"],
   ['{ base: "./" }', "https://app.test/todo/", "./"],
   ['{ base: "" }', "https://app.test/todo/", "./"],

@@ -26,12 +26,20 @@ export class NamedScripts extends Map<string, string> {
   readonly folders: readonly string[];
   /** The files that are named in a form that makes Vite bundle them. It copies any other script as it is. */
   readonly asWorkers: Set<string> = new Set();
+  /** The files that are imported with `?url`, and those of them that also have `no-inline`. */
+  readonly asUrls: Set<string> = new Set();
+  readonly notInlined: Set<string> = new Set();
 
   constructor(base: string, rootBase: string, folders: readonly string[]) {
     super();
     this.base = base;
     this.rootBase = rootBase;
     this.folders = folders;
+  }
+
+  /** Whether some URL of the script would lead to a plain copy in Vite's build. */
+  isCopied(file: string): boolean {
+    return this.asUrls.has(file) || !this.asWorkers.has(file);
   }
 }
 
@@ -60,7 +68,8 @@ function fileBeside(file: string, name: string): string | undefined {
 
 /** The scripts that the text of `file` names inside the call of a worker's constructor. `top`: see `filesNamedIn`. */
 export function workersNamedIn(text: string, file: string, top?: string): string[] {
-  const calls = text.match(/\bnew\s+(?:Shared)?Worker\s*\(\s*(?:\/\*[^*]*\*\/\s*|\/\/.*\s*)*new\s+URL\([^)]*\)/g) ?? [];
+  const code = text.replace(/^[ \t]*(?:\/\/|\* ).*/gm, "");
+  const calls = code.match(/\bnew\s+(?:Shared)?Worker\s*\(\s*(?:\/\*[^*]*\*\/\s*|\/\/.*\s*)*new\s+URL\([^)]*\)/g) ?? [];
   return filesNamedIn(calls.join(), file, top).map(([, one]) => one);
 }
 
