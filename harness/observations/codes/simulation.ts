@@ -20,7 +20,7 @@ export const simulationCodes = {
   "missing-file": {
     class: "lacking",
     means:
-      "A Node.js program has tried to read a file that is in the project, but not on the simulated disk. Or a page has requested a file that does not exist beside its module, that a build would lack, or that an upgrade has deleted.",
+      "A Node.js program has tried to read a file that is in the project, but not on the simulated disk. Or a page has requested a file that does not exist beside its module, that a build would not have at that URL, or that an upgrade has deleted.",
     place: "the path on the simulated disk",
   },
   "module-timer": {

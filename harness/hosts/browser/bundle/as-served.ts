@@ -138,6 +138,20 @@ function checkMapped(urls: ReadonlyMap<string, string>, modules: ReadonlyMap<str
   }
 }
 
+/** @throws BundleError if the URLs of two modules put the page's folder at different paths, as "./a.js" and "/b.js" do at /todo/ */
+function checkOnePlace(html: string, urls: ReadonlyMap<string, string>): void {
+  const byPlace = new Map<string, string>();
+  for (const [file, pathname] of urls) {
+    const [name, url] = [relative(dirname(html), file).replaceAll("\\", "/"), unescapeUrl(pathname)];
+    if (url.endsWith(`/${name}`)) byPlace.getOrInsert(url.slice(0, -name.length), url);
+  }
+  const [first, second] = byPlace.values();
+  if (second !== undefined)
+    throw new BundleError(
+      `${relative(process.cwd(), html)}: the page loads ${first} and ${second} from one folder, which a site serves at one path; correct one of the URLs, or the role's \`url\``,
+    );
+}
+
 /**
  * By their simulated paths: the paths of the URLs of the files of a page that is served as it is. Undefined for a source.
  * `scripts`: the files that the page may run as workers, by the paths of their URLs.
@@ -160,6 +174,7 @@ export function urlsOfPage(
   )
     return undefined;
   if (!html.importMap.isEmpty) checkMapped(ofPage, modules);
+  checkOnePlace(html.file, ofPage);
   // Any string may look like the site URL of a script, so such a script does not make the page a source.
   const inSite = [...scripts].filter(([pathname]) => pathOfUrl(pathname) === undefined).sort();
   const ofWorkers = inSite.flatMap((link) => [...(urlsAsServed([link], modules) ?? [])]);

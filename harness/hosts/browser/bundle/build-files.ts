@@ -61,7 +61,7 @@ export function checkCopiedScript(config: ViteConfig, file: string, { code, modu
   const importsPackage = reached.some((one) => modules.get(one)?.unmapped !== undefined);
   if (areServed && !importsPackage && !readsMetaEnv.test(code)) return;
   const advice =
-    'outside public, import it with "?worker&url", or write new Worker(new URL("…", import.meta.url)) as one expression';
+    'keep it outside of public, and import it with "?worker&url", or write new Worker(new URL("…", import.meta.url)) as one expression';
   throw new BundleError(`${relative(process.cwd(), file)} needs to be bundled, but Vite would only copy it; ${advice}`);
 }
 
@@ -71,10 +71,10 @@ function inlinedScripts(config: ViteConfig, scripts: NamedScripts): string[] {
   return copied.filter((file) => !scripts.notInlined.has(file) && statSync(file).size < config.inlineLimit);
 }
 
-/** Why a service worker could not be registered from the file `path` in a build. Undefined if it could. */
-export function problemOfRegistering({ site }: PackedProgram, path: string): string | undefined {
+/** Why a worker from the file `path` would differ in a build. Undefined if it would not. */
+export function problemOfWorker({ site }: PackedProgram, path: string): string | undefined {
   if (site?.build?.inlined?.includes(path) !== true) return undefined;
-  const problem = `Vite may turn the file ${path.slice("/app/".length)} into a data: URL, from which no service worker can be registered`;
+  const problem = `Vite may turn the file ${path.slice("/app/".length)} into a data: URL, with which a worker is outside of the page's origin`;
   return `${problem}; import it with "?worker&url", serve it from public, or test the build`;
 }
 

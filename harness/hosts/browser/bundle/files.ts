@@ -19,7 +19,7 @@ import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
 import { isScript } from "./urls.ts";
 import { type ModuleText, ViteCompiler } from "./vite-compile.ts";
-import { filesNamedIn, findNamedScripts, type NamedScripts, urlOfFile, workersNamedIn } from "./workers.ts";
+import { filesNamedIn, findNamedScripts, type NamedScripts, noteWorkerCalls, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
 const isMedium = /\.(?:svg|png|jpe?g|gif|webp|avif|ico|woff2?|ttf|otf|mp[34]|wav|ogg|webm)$/;
@@ -139,7 +139,7 @@ export class ModuleFiles {
     const links = filesNamedIn(text, file, top);
     this.namedBy.set(file + suffix, links);
     for (const [name, one] of links) if (name.startsWith("/") && isScript(one)) this.named.set(urlOfFile(one, this.root), one);
-    if (links.length > 0) for (const one of workersNamedIn(text, file, top)) this.named.asWorkers.add(one);
+    if (top !== undefined && links.length > 0) noteWorkerCalls(text, file, top, this.named);
     findNamedScripts(text, file, this.root, this.named);
     if (isOfUser(file)) for (const name of factNamesIn(text)) this.facts.add(name);
   }

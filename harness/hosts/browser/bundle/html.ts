@@ -45,7 +45,7 @@ export interface HtmlPage extends FoundConfig {
 type Element = DefaultTreeAdapterTypes.Element;
 
 export const isHtml = (name: string): boolean => /\.html?$/i.test(name);
-const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+export const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 
 function elementsIn(node: DefaultTreeAdapterTypes.Node, name: string): Element[] {
   if (node.nodeName === name) return [node as Element];

@@ -8,7 +8,7 @@ import escapeRegExp from "escape-string-regexp";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { ownModules } from "../../nodejs/modules/own-modules.ts";
 import { isPath, Resolver } from "../../nodejs/modules/resolve.ts";
-import type { HtmlPage } from "./html.ts";
+import { type HtmlPage, isFile } from "./html.ts";
 import { helpers } from "./script.ts";
 import type { Site } from "./site.ts";
 import type { ViteSettings } from "./vite-settings.ts";
@@ -117,9 +117,8 @@ class Imports {
   /** The site's own copy of a package, if the import map names one. @throws BundleError */
   private async findMapped(name: string, importer: string, kind: OnResolveArgs["kind"]): Promise<OnResolveResult | undefined> {
     const { html, isWorker } = this.options;
-    if (html === undefined || isPath(name) || kind === "require-call") return undefined;
+    if (html?.importMap.isEmpty !== false || isPath(name) || kind === "require-call") return undefined;
     const mapped = html.importMap.find(name, importer);
-    if (mapped === undefined) return undefined;
     const refuse = (file: string, problem: string): never => {
       throw new BundleError(`${relative(process.cwd(), file)}: ${problem}`);
     };
@@ -129,6 +128,7 @@ class Imports {
         importer,
         `a worker imports "${name}", but an import map applies only to its page; import the URL, or test the build`,
       );
+    if (mapped === undefined) return undefined;
     const entry = `the import map leads "${name}" to "${mapped.src}"`;
     if (!mapped.isValid)
       refuse(
@@ -137,9 +137,7 @@ class Imports {
       );
     if (mapped.pathname === undefined) return undefined;
     const advice = `copy the file there; if your server takes it from the installed package, give the role \`replace: { "${name}": "${name}" }\``;
-    const path = realpathSync.native(
-      mapped.files.find(existsSync) ?? refuse(html.file, `${entry}, which has no file; ${advice}`),
-    );
+    const path = realpathSync.native(mapped.files.find(isFile) ?? refuse(html.file, `${entry}, which has no file; ${advice}`));
     return (await this.substituteFor(path, importer)) ?? { path };
   }
 

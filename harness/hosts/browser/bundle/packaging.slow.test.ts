@@ -89,6 +89,7 @@ describe("a package that an import map leads to a folder of the site", () => {
 
   it.each([
     ["vendor/lib.js", "which a browser rejects"],
+    ["./vendor", "which has no file"],
     ["./vendor/short.js", "short.js is not an ES module that a browser can load"],
     ["./node_modules/lib/index.js", "index.js is not an ES module that a browser can load"],
   ])("is refused if a browser could not load it from %s", async (lib, message) => {
@@ -108,6 +109,13 @@ describe("a package that an import map leads to a folder of the site", () => {
     await expect(run(moving)).rejects.toThrow('the import map leads the URL "/lib.js" to another file');
   });
 
+  it("is refused if its URL leaves out the base", async () => {
+    const files = { "index.html": common["index.html"].replace("./vendor", "/vendor"), "vendor/lib.js": "" };
+    await expect(run(files, { url: "https://app.test/todo/" })).rejects.toThrow(
+      "loads /todo/page.js and /vendor/lib.js from one folder",
+    );
+  });
+
   it("is the installed one for Vite", async () => {
     expect((await run({ "vite.config.js": "export default {};" })).lines("tab")).toEqual(["installed 200"]);
   });
@@ -116,6 +124,10 @@ describe("a package that an import map leads to a folder of the site", () => {
     const files = { "vendor/lib.js": "", "task.js": 'import "lib";' };
     const result = await run(files, {}, 'new Worker("./task.js", { type: "module" });');
     expect(result.run.unknown).toContain('task.js: a worker imports "lib", but an import map applies only to its page');
+    const other = { ...files, "task.js": 'import "dep";', "node_modules/dep/index.js": "" };
+    expect((await run(other, {}, 'new Worker("./task.js", { type: "module" });')).run.unknown).toContain(
+      'a worker imports "dep"',
+    );
     const lazy = { ...files, "task.js": 'import("lib").catch(() => console.log("fails"));' };
     expect((await run(lazy, {}, 'new Worker("./task.js", { type: "module" });')).lines("tab")).toEqual(["fails"]);
   });
@@ -172,11 +184,15 @@ describe("a script that Vite copies as it is", () => {
       role: { page: "./index.html" },
       files: { ...vite(), "task.js": task, "dep.js": "", "node_modules/lib/index.js": "", ...files },
     });
+  const inline = 'new Worker(new URL("./task.js", import.meta.url), { type: "module" });';
   const viaVariable = 'const url = new URL("./task.js", import.meta.url); new Worker(url, { type: "module" });';
 
   it.each([
     [viaVariable, 'import "./dep.js";'],
     [viaVariable, 'import("lib");'],
+    [`${viaVariable} () => { ${inline} };`, 'import "./dep.js";'],
+    [inline.replace("(", "(\n// The task.\n"), 'import "./dep.js";'],
+    [inline.replace("URL(", "URL(/* a name */ "), 'import "./dep.js";'],
     ['import Task from "./task.js?worker"; import url from "./task.js?url"; new Worker(url, { Task });', 'import "./dep.js";'],
     [`// new Worker(new URL("./task.js", import.meta.url));\n${viaVariable}`, 'import "./dep.js";'],
     [viaVariable, "console.log(import.meta.env.MODE);"],
@@ -195,13 +211,14 @@ describe("a script that Vite copies as it is", () => {
   });
 
   it("gets no file beside it", async () => {
-    const { run: result } = await run(viaVariable, 'fetch(new URL("./dep.js", import.meta.url));');
+    const { run: result } = await run(viaVariable, `fetch(new URL("./dep.js", import.meta.url)); ${" ".repeat(4096)}`);
     expect(result.unknown).toContain("dep.js is requested by a URL that a bundler does not follow");
   });
 
-  it("is a service worker only if it is too large for a data: URL", async () => {
+  it("is a worker only if it is too large for a data: URL", async () => {
     const page = 'navigator.serviceWorker.register(new URL("./task.js", import.meta.url));';
     expect((await run(page, "")).run.unknown).toContain("Vite may turn the file task.js into a data: URL");
+    expect((await run(viaVariable, "")).run.unknown).toContain("Vite may turn the file task.js into a data: URL");
     expect((await run(page, " ".repeat(4096))).run.verdict).toBe("valid");
     const imported = 'import url from "./task.js?url&no-inline"; navigator.serviceWorker.register(url);';
     expect((await run(imported, "")).run.verdict).toBe("valid");
@@ -215,9 +232,9 @@ describe("a script that Vite copies as it is", () => {
   });
 
   it.each([
-    [viaVariable, "export {};"],
-    ['new Worker(\n// The task.\nnew URL("./task.js", import.meta.url), { type: "module" });', 'import "./dep.js";'],
-  ])("runs otherwise: %s %s", async (page, task) => {
+    [viaVariable, `export {}; ${" ".repeat(4096)}`],
+    [inline, 'import "./dep.js";'],
+  ])("runs otherwise: %s", async (page, task) => {
     expect((await run(page, `${task} console.log("runs");`)).lines("tab")).toEqual(["runs"]);
   });
 });

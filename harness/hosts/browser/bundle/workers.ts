@@ -12,6 +12,7 @@ import { dirname, join, resolve } from "node:path";
 import { orElse } from "../../../text/or-else.ts";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
+import { isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { readCode } from "../../nodejs/modules/sources.ts";
 import type { Link } from "./as-served.ts";
 import { readClassicScript } from "./classic-script.ts";
@@ -26,7 +27,7 @@ export class NamedScripts extends Map<string, string> {
   readonly folders: readonly string[];
   /** The files that are named in a form that makes Vite bundle them. It copies any other script as it is. */
   readonly asWorkers: Set<string> = new Set();
-  /** The files that are imported with `?url`, and those of them that also have `no-inline`. */
+  /** The files whose URLs are made in another form, and those of them that are imported with `no-inline`. */
   readonly asUrls: Set<string> = new Set();
   readonly notInlined: Set<string> = new Set();
 
@@ -66,11 +67,17 @@ function fileBeside(file: string, name: string): string | undefined {
   return firstFile([other, other.replace(/js$/, "ts")]);
 }
 
-/** The scripts that the text of `file` names inside the call of a worker's constructor. `top`: see `filesNamedIn`. */
-export function workersNamedIn(text: string, file: string, top?: string): string[] {
-  const code = text.replace(/^[ \t]*(?:\/\/|\* ).*/gm, "");
-  const calls = code.match(/\bnew\s+(?:Shared)?Worker\s*\(\s*(?:\/\*[^*]*\*\/\s*|\/\/.*\s*)*new\s+URL\([^)]*\)/g) ?? [];
-  return filesNamedIn(calls.join(), file, top).map(([, one]) => one);
+const workerCall = /\bnew\s+(?:Shared)?Worker\s*\(\s*new\s+URL\([^)]*\)/g;
+
+/** Notes which of the scripts that the text of `file` names Vite would bundle: those inside the call of a worker's constructor. */
+export function noteWorkerCalls(text: string, file: string, top: string, found: NamedScripts): void {
+  const lines = text.replace(/^[ \t]*(?:\/\/|\* ).*/gm, "/**/");
+  // A comment inside the call hides it from Vite, unless a compiler has removed the comment.
+  const code = isTypeScript(file) ? lines.replace(/\/\*[^*]*\*\//g, "") : lines;
+  const calls = code.match(workerCall)?.filter((call) => !call.includes("/*")) ?? [];
+  for (const [, one] of filesNamedIn(calls.join(), file, top)) found.asWorkers.add(one);
+  const rest = code.replace(workerCall, (call) => (calls.includes(call) ? "" : call));
+  for (const [, one] of filesNamedIn(rest, file, top)) found.asUrls.add(one);
 }
 
 /**

@@ -12,7 +12,7 @@ import { notice } from "../../nodejs/diagnostics/notices.ts";
 import type { PackedWorker } from "../../nodejs/modules/bundle.ts";
 import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
-import { followedPath, lackOfBuild, problemOfRegistering } from "../bundle/build-files.ts";
+import { followedPath, lackOfBuild, problemOfWorker } from "../bundle/build-files.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
 import { pathOfUrl, pathsAt, reservedPrefix, topOf, urlPathOf } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
@@ -139,12 +139,12 @@ function checkBuildHas(scope: Scope, url: URL): void {
   if (sentence !== undefined) notice("missing-file", sentence, site.lines.get(url.pathname), { place: served!.found });
 }
 
-/** Observes the registration of a service worker that would fail in a build. */
-export function checkRegistration(scope: Scope, url: URL): void {
+/** Observes the start of a worker whose script a build would not have at such a URL. */
+export function checkWorkerUrl(scope: Scope, url: URL): void {
   checkBuildHas(scope, url);
   const site = sites.get(scope.app);
   const path = site && pathOfUrl(site.deployment.withoutHash(url).pathname);
-  const sentence = path && problemOfRegistering(site.code.packed, path);
+  const sentence = path && problemOfWorker(site.code.packed, path);
   if (sentence) notice("missing-file", sentence, undefined, { place: path });
 }
 
@@ -166,7 +166,7 @@ function movedAsInBuild(scope: Scope, url: URL): URL {
   if ((siteFileAt(scope, url) ?? site.deployment.find(site.code, url, siteScriptAt)) !== undefined) return url;
   const name = relative(dirname(scope.url.pathname), url.pathname) + (url.pathname.endsWith("/") ? "/" : "");
   const below = (base: string): URL => new URL(`${base}assets/${name}${url.search}${url.hash}`, url);
-  // The folder of the page's URL may be the base of the app, or only a route of it.
+  // Without evidence, the folder of the page's URL is taken for the top of the site, although it may be only a route.
   const inBase = below(topOf(site.code.packed));
   return siteFileAt(scope, inBase) === undefined ? below("/") : inBase;
 }

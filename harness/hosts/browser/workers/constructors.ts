@@ -1,6 +1,6 @@
 /** What `new Worker` and `new SharedWorker` have in common. */
 
-import { urlOfRequest } from "../network/site-files.ts";
+import { checkWorkerUrl, urlOfRequest } from "../network/site-files.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { WorkerOptions } from "./thread.ts";
 
@@ -18,5 +18,6 @@ export function readArguments(load: PageLoad, className: string, args: unknown[]
       `${prefix} Script at '${url.href}' cannot be accessed from origin '${load.url.origin}'.`,
       "SecurityError",
     );
+  checkWorkerUrl(load, url);
   return { url, name: String(name), type };
 }

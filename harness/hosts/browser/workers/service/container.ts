@@ -4,7 +4,7 @@ import { defineHandlers } from "../../../nodejs/events.ts";
 import { dispatch, eventClasses, PageTarget } from "../../apis/events.ts";
 import { type Message, unpack } from "../../apis/ports.ts";
 import type { MissingApis } from "../../missing-apis.ts";
-import { checkRegistration } from "../../network/site-files.ts";
+import { checkWorkerUrl } from "../../network/site-files.ts";
 import type { Client, OriginWorkers } from "./origin.ts";
 import type { ServiceVersion } from "./version.ts";
 import { jobError, View } from "./view.ts";
@@ -39,7 +39,7 @@ export class ServiceWorkerContainer extends PageTarget {
   async register(script: unknown, options?: { readonly scope?: unknown; readonly type?: unknown } | null): Promise<unknown> {
     const { origin, view } = this.#link;
     const url = urlIn(view.load.baseUrl, script, "script");
-    checkRegistration(view.load, url);
+    checkWorkerUrl(view.load, url);
     const { href: scope } = options?.scope === undefined ? new URL("./", url) : urlIn(view.load.baseUrl, options.scope, "scope");
     const type = options?.type === "module" ? "module" : "classic";
     return new Promise((resolve, reject) =>
