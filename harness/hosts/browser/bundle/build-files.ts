@@ -58,10 +58,8 @@ export function checkCopiedScript(config: ViteConfig, file: string, { code, modu
   );
   const reached = [...(urlsAsServed([["/", file]], imported)?.keys() ?? [])];
   const areServed = reached.length === 1 || (reached.length > 1 && reached.every((one) => isPublic(config, one)));
-  const importsPackage = reached.some((one) => modules.get(one)?.unmapped !== undefined);
-  if (areServed && !importsPackage && !readsMetaEnv.test(code)) return;
-  const advice =
-    'keep it outside of public, and import it with "?worker&url", or write new Worker(new URL("…", import.meta.url)) as one expression';
+  if (areServed && !readsMetaEnv.test(code)) return;
+  const advice = `${isPublic(config, file) ? "move it out of public, and " : ""}import it with "?worker&url", or write new Worker(new URL("…", import.meta.url)) as one expression`;
   throw new BundleError(`${relative(process.cwd(), file)} needs to be bundled, but Vite would only copy it; ${advice}`);
 }
 

@@ -59,9 +59,10 @@ const [javaScript, typeScript] = [
   [".ts", ".mts", ".tsx"],
 ];
 
-function buildOptions(entry: string, { from, mode, isWorker, html, globals }: ScriptOptions) {
+function buildOptions(entry: string, { from, mode, isWorker, isCopied, html, globals }: ScriptOptions) {
   const main = (isWorker ? undefined : html?.main) ?? entry;
   const tsconfig = isPath(main) ? new Tsconfigs().referencedFor(main)?.path : undefined;
+  const env = isCopied ? "process.env" : `${helpers}.env`;
   return {
     ...(tsconfig !== undefined && { tsconfig }),
     entryPoints: [entry],
@@ -79,8 +80,8 @@ function buildOptions(entry: string, { from, mode, isWorker, html, globals }: Sc
     jsx: "automatic",
     define: {
       // For a browser, esbuild would assume a value, but the role's `env` decides it only in a run.
-      "process.env.NODE_ENV": `${helpers}.env.NODE_ENV`,
-      "process.env": `${helpers}.env`,
+      "process.env.NODE_ENV": `${env}.NODE_ENV`,
+      "process.env": env,
       "import.meta.glob": globFunction,
       // Unlike webpack, Vite does not provide this variable, and neither does a browser. The page may set it.
       ...(html !== undefined &&
@@ -134,13 +135,14 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   const ofWorker = { ...options, globals: workerGlobals, isWorker: true };
   const [allModules, allNamed] = [new Map(modules), [...namedBy]];
   const bundleWorker = async (file: string): Promise<WorkerBundle> => {
-    const bundled = await bundleOne(file, ofWorker, named);
     const isCopied = config !== undefined && named.isCopied(file);
+    const bundled = await bundleOne(file, { ...ofWorker, isCopied }, named);
     if (isCopied) checkCopiedScript(config, file, bundled);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
     if (!isCopied || isPublic(config, file)) allNamed.push(...bundled.namedBy);
     return {
       ...bundled,
+      isCopied,
       codeHash: await hashOfCode(bundled.code, bundled.paths),
       variables: variablesIn(bundled.code, envPrefixes),
     };

@@ -126,7 +126,10 @@ function readScripts(document: DefaultTreeAdapterTypes.Document, url: string, pa
     const refuse = (problem: string): never => {
       throw new BundleError(`${relative(process.cwd(), file)}:${line}: ${problem}`);
     };
-    if (type === "importmap" && config === undefined) addImportMap(importMap, content, refuse);
+    if (type === "importmap" && config === undefined) {
+      if (starts.length > 0) refuse("this import map follows a module, which a browser may load without it; move the map up");
+      addImportMap(importMap, content, refuse);
+    }
     if (!isScriptType(type) || nomodule !== undefined) continue;
     if (src === undefined) {
       const text = "\n".repeat(line - 1) + content;

@@ -41,6 +41,8 @@ export interface ImportOptions {
   /** Set for a page that is an HTML file. */
   readonly html?: HtmlPage;
   readonly isWorker?: boolean;
+  /** Whether it is a worker's script that Vite would copy as it is. */
+  readonly isCopied?: boolean;
   /** By the name of a package or the real path of a file: the path or the package that is loaded in its place. */
   readonly replace: Readonly<Record<string, string>>;
 }
@@ -53,7 +55,7 @@ export function resolving(options: ImportOptions): Plugin {
       // Each call is a round trip to esbuild, and most names are relative paths.
       const aliases = options.html?.config?.aliases ?? [];
       const mayBeRelative = aliases.some(({ find, flags }) => flags !== undefined || find.startsWith("."));
-      const filter = mayBeRelative || Object.keys(options.replace).some(isPath) ? /^/ : /^[^.]/;
+      const filter = mayBeRelative || options.isCopied || Object.keys(options.replace).some(isPath) ? /^/ : /^[^.]/;
       build.onResolve({ filter }, (args) =>
         args.pluginData === isQuestion || args.kind === "entry-point" ? undefined : imports.find(args),
       );
@@ -94,6 +96,9 @@ class Imports {
     if (ownModules.has(name)) return { path: ownModules.get(name)! };
     const byName = await this.substituteFor(name, importer);
     if (byName !== undefined) return byName;
+    // Such code may be meant for Node.js, so it fails only if it runs.
+    const needsBundler = kind === "require-call" || (kind === "dynamic-import" && !isPath(name));
+    if (this.options.isCopied && needsBundler) return { path: name, namespace: missingNamespace };
     const mapped = await this.findMapped(name, importer, kind);
     if (mapped !== undefined) return mapped;
     const { aliases = [], dedupe = [], root = resolveDir } = this.options.html?.config ?? {};

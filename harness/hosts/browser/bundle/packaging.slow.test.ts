@@ -36,6 +36,24 @@ it("a page at a route of its site finds the public files at the top", async () =
   expect((await runPage({ page, role, files: { ...vite(), "public/data.txt": "data" } })).lines("tab")).toEqual(["data"]);
 });
 
+it.each([vite(), { "index.html": html("/page.js") }])(
+  "a module that no bundler changes is not a classic worker: %j",
+  async (more) => {
+    const files = { ...more, "public/sw.js": "export {};" };
+    const { run } = await runPage({ page: 'navigator.serviceWorker.register("/sw.js");', role: { page: "./index.html" }, files });
+    expect(run.unknown).toContain("public/sw.js is a module, which a browser cannot load as a classic script");
+  },
+);
+
+it("the URL of a public file gets Vite's base", async () => {
+  const [role, files] = [
+    { page: "./index.html", url: "https://app.test/todo/" },
+    { ...vite({ base: "/todo/" }), "public/a.txt": "" },
+  ];
+  const page = 'console.log(new URL("/a.txt", import.meta.url).pathname, new URL("/api", import.meta.url).pathname);';
+  expect((await runPage({ page, role, files })).lines("tab")).toEqual(["/todo/a.txt /api"]);
+});
+
 it("a page outside of Vite's base is refused", async () => {
   const run = runPage({ page: "", role: { page: "./index.html" }, files: vite({ base: "/todo/" }) });
   await expect(run).rejects.toThrow('give the role `url: "https://app.test/todo/"`');
@@ -102,9 +120,10 @@ describe("a package that an import map leads to a folder of the site", () => {
     await expect(run(files)).rejects.toThrow(message);
   });
 
-  it("is refused if the map is not JSON, or moves a URL", async () => {
+  it("is refused if the map is not JSON, comes late, or moves a URL", async () => {
     const files = { "index.html": common["index.html"].replace('.js" }', '.js", }') };
     await expect(run(files)).rejects.toThrow("index.html:1: expected an import map in JSON");
+    await expect(run({ "index.html": html("./page.js") + common["index.html"] })).rejects.toThrow("follows a module");
     const moving = { "index.html": common["index.html"].replace('"lib"', '"/lib.js"') };
     await expect(run(moving)).rejects.toThrow('the import map leads the URL "/lib.js" to another file');
   });
@@ -189,7 +208,6 @@ describe("a script that Vite copies as it is", () => {
 
   it.each([
     [viaVariable, 'import "./dep.js";'],
-    [viaVariable, 'import("lib");'],
     [`${viaVariable} () => { ${inline} };`, 'import "./dep.js";'],
     [inline.replace("(", "(\n// The task.\n"), 'import "./dep.js";'],
     [inline.replace("URL(", "URL(/* a name */ "), 'import "./dep.js";'],
@@ -208,6 +226,11 @@ describe("a script that Vite copies as it is", () => {
   ])("is in public, and imports %s: the run is %s", async (name, verdict) => {
     const files = { "public/sw.js": `import "${name}";`, "public/near.js": "" };
     expect((await run('navigator.serviceWorker.register("/sw.js", { type: "module" });', "", files)).run.verdict).toBe(verdict);
+  });
+
+  it.each(['await import("lib");', 'require("./dep.js");', "console.log(process.env.NODE_ENV);"])("fails at %s", async (line) => {
+    const files = { "public/copy.js": `try { ${line} } catch { console.log("fails"); } export {};` };
+    expect((await run('new Worker("/copy.js", { type: "module" });', "", files)).lines("tab")).toEqual(["fails"]);
   });
 
   it("gets no file beside it", async () => {

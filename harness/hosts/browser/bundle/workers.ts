@@ -132,10 +132,11 @@ export interface WorkerBundle {
   readonly variables: readonly string[];
   /** The real paths of the files whose URLs it makes, such as a WebAssembly file or the script of another worker. */
   readonly namedFiles: readonly string[];
+  readonly isCopied: boolean;
 }
 
 /** A bundler writes the hashed names of the files that a script names into the script. So a change in any of them changes the script. */
-function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): PackedWorker {
+function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle & { readonly isModule: boolean }>): PackedWorker {
   const reached = new Set([file]);
   for (const one of reached) for (const next of bundles.get(one)?.namedFiles ?? []) reached.add(next);
   const hashOf = (key: "hash" | "codeHash"): string => {
@@ -143,8 +144,11 @@ function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle>): P
     return hashes.length === 1 ? hashes[0]! : hash("sha256", hashes.sort().join()).slice(0, 16);
   };
   const variables = new Set([...reached].flatMap((one) => bundles.get(one)?.variables ?? []));
+  const { program, isModule, isCopied } = bundles.get(file)!;
   return {
-    program: bundles.get(file)!.program,
+    program,
+    isModule,
+    isCopied,
     hash: hashOf("hash"),
     urlHash: hashOf("codeHash"),
     variables: [...variables].sort(),
@@ -167,7 +171,7 @@ export async function bundleWorkers(
   bundle: (file: string) => Promise<WorkerBundle>,
   check: (code: string, file: string) => Promise<void>,
 ): Promise<Record<string, PackedWorker>> {
-  const bundles = new Map<string, WorkerBundle>();
+  const bundles = new Map<string, WorkerBundle & { readonly isModule: boolean }>();
   /** Undefined for a bundle, which can be packed only when the scripts that it names are known. */
   const pack = async (url: string, file: string): Promise<PackedWorker | undefined> => {
     if (isOfUser(file)) reportPaths([file]);
@@ -175,7 +179,7 @@ export async function bundleWorkers(
     if (script === undefined || script.needsBundler) {
       const bundled = await bundle(file);
       await check(bundled.program.sources[bundled.program.entry]!.code, file);
-      bundles.set(file, bundled);
+      bundles.set(file, { ...bundled, isModule: script === undefined });
       return undefined;
     }
     if (pathOfUrl(url) !== undefined) await check(script.plain.text, file);

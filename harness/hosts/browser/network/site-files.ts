@@ -86,10 +86,15 @@ export function publishedPath(proc: AppProcess, url: URL): string {
 
 /** The same for a URL that it has made from the URL of a module. `isWritten`: its name is a literal or a template in the call. */
 export function pathBesideModule(proc: AppProcess, url: URL, module: URL, isWritten: boolean): string {
-  const build = sites.get(proc)?.code.packed.site?.build;
-  if (build === undefined) return publishedPath(proc, url);
-  const followed = isWritten ? followedPath(build, module, url) : undefined;
-  return followed === undefined ? url.pathname : publishedPath(proc, new URL(followed, url));
+  const code = sites.get(proc)?.code;
+  const build = code?.packed.site?.build;
+  if (code === undefined || build === undefined) return publishedPath(proc, url);
+  if (!isWritten) return url.pathname;
+  const followed = followedPath(build, module, url);
+  if (followed !== undefined) return publishedPath(proc, new URL(followed, url));
+  // Vite puts its base in front of the path of a public file.
+  const inBase = topOf(code.packed) + url.pathname.slice(1);
+  return build.kept !== undefined && findFile(code, inBase) !== undefined ? inBase : url.pathname;
 }
 
 type Scope = Pick<NetworkScope, "app" | "url" | "baseUrl">;

@@ -35,7 +35,16 @@ function runnerOf(packed: PackedWorker, load: PageLoad): Run {
   if ("error" in packed) endRun(load.app, packed.error);
   if ("text" in packed) return (scope, type) => runPlainScript(scope, packed.text, packed.file, type, packed.map);
   if (!compiled.has(packed.program)) compiled.set(packed.program, new Code(packed.program, []));
-  return (scope) => runBundle(compiled.get(packed.program)!, scope.scriptHost);
+  const isServedAsItIs = packed.isCopied || load.site!.packed.site?.urls !== undefined;
+  return (scope, type) => {
+    const file = packed.program.entry.slice("/app/".length);
+    if (type === "classic" && packed.isModule && isServedAsItIs)
+      endRun(
+        scope.load.app,
+        `${file} is a module, which a browser cannot load as a classic script; start it with { type: "module" }`,
+      );
+    return runBundle(compiled.get(packed.program)!, scope.scriptHost);
+  };
 }
 
 function textOfData({ href }: URL): string {

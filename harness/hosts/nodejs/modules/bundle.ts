@@ -90,6 +90,11 @@ export interface PackedDocument {
 export type PackedWorker = { readonly hash: string } & (
   | {
       readonly program: PackedProgram;
+      /** Whether its file is not a valid classic script. */
+      readonly isModule: boolean;
+      /** Whether Vite would copy its file as it is. */
+      readonly isCopied: boolean;
+
       /** It changes when a build would give the script another URL. */
       readonly urlHash: string;
       /** Those that the script mentions, and that a build may write into it. A name may end with the wildcard *. */
