@@ -177,6 +177,10 @@ export function urlsOfPage(
   checkOnePlace(html.file, ofPage);
   // Any string may look like the site URL of a script, so such a script does not make the page a source.
   const inSite = [...scripts].filter(([pathname]) => pathOfUrl(pathname) === undefined).sort();
-  const ofWorkers = inSite.flatMap((link) => [...(urlsAsServed([link], modules) ?? [])]);
+  const ofWorkers = inSite.flatMap((link) => {
+    const urls = urlsAsServed([link], modules) ?? new Map<string, string>();
+    checkOnePlace(html.file, urls);
+    return [...urls];
+  });
   return Object.fromEntries([...ofWorkers, ...ofPage].map(([file, pathname]) => [toSimulatedPath(file, root), pathname]));
 }

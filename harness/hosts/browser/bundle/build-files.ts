@@ -12,7 +12,7 @@ import { dirname, relative, resolve } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import { BundleError, type PackedBuild, type PackedProgram, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { type Link, type LinkedModule, urlsAsServed } from "./as-served.ts";
-import { pathOfUrl, urlPathOf } from "./urls.ts";
+import { pathOfUrl, pathsAt, topOf, urlPathOf } from "./urls.ts";
 import { isPublic, pagesOf, type ViteConfig } from "./vite-config.ts";
 import { readsMetaEnv } from "./vite-needs.ts";
 import type { NamedScripts } from "./workers.ts";
@@ -38,10 +38,15 @@ export function describeBuild(
   return { named: Object.fromEntries(named), kept, inlined: config && inlinedScripts(config, scripts).map(simulated) };
 }
 
-/** The path of the module URL for a URL that the module at the URL `module` has made. Undefined if a bundler does not follow it. */
-export function followedPath({ named }: PackedBuild, module: URL, { pathname }: URL): string | undefined {
-  const path = named[pathOfUrl(module.pathname) ?? ""]?.[pathOfUrl(pathname) ?? unescapeUrl(pathname)];
-  return path && (pathOfUrl(pathname) === undefined ? urlPathOf(path) : pathname);
+const isKept = ({ kept }: PackedBuild, path: string): boolean => kept?.some((one) => `${path}/`.startsWith(`${one}/`)) ?? true;
+
+/** The path of the URL that a bundler would write for one that the module at the URL `module` has made. Undefined if it would not follow it. */
+export function followedPath(packed: PackedProgram, module: URL, { pathname }: URL): string | undefined {
+  const build = packed.site!.build!;
+  const importer = pathsAt(packed, module.pathname).find((one) => Object.hasOwn(build.named, one));
+  const path = build.named[importer ?? ""]?.[pathOfUrl(pathname) ?? unescapeUrl(pathname)];
+  if (path === undefined || pathOfUrl(pathname) !== undefined) return path && pathname;
+  return isKept(build, path) ? topOf(packed) + pathname.slice(1) : urlPathOf(path);
 }
 
 interface CopiedScript {
@@ -79,8 +84,7 @@ export function problemOfWorker({ site }: PackedProgram, path: string): string |
 /** For a URL without a hash, at which the simulation has the file `path`: why a build would not have it. Undefined if a build may have it. */
 export function lackOfBuild({ site, entry }: PackedProgram, url: URL, path: string): string | undefined {
   if (site?.build === undefined) return undefined;
-  const isKept = site.build.kept?.some((one) => `${path}/`.startsWith(`${one}/`)) ?? true;
-  if (pathOfUrl(url.pathname) === undefined && (isKept || path === entry)) return undefined;
+  if (pathOfUrl(url.pathname) === undefined && (isKept(site.build, path) || path === entry)) return undefined;
   const problem = `${path.slice("/app/".length)} is requested by a URL that a bundler does not follow, so a build may lack that file`;
   return `${problem}; serve it from public, test the build, or write its relative path in new URL("…", import.meta.url) in a bundled module`;
 }

@@ -34,7 +34,6 @@ import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfScript } from "./site.ts";
 import { urlPathOf } from "./urls.ts";
 import { variablesIn } from "./variables.ts";
-import { isPublic } from "./vite-config.ts";
 import { baseVariableOf, checkConstants, definedVariablesIn } from "./vite-needs.ts";
 import { defaultEnvPrefixes } from "./vite-settings.ts";
 import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
@@ -139,7 +138,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
     const bundled = await bundleOne(file, { ...ofWorker, isCopied }, named);
     if (isCopied) checkCopiedScript(config, file, bundled);
     for (const [one, linked] of bundled.modules) allModules.set(one, linked);
-    if (!isCopied || isPublic(config, file)) allNamed.push(...bundled.namedBy);
+    if (!isCopied) allNamed.push(...bundled.namedBy);
     return {
       ...bundled,
       isCopied,

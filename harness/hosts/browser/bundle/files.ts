@@ -19,6 +19,7 @@ import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
 import { isScript } from "./urls.ts";
 import { type ModuleText, ViteCompiler } from "./vite-compile.ts";
+import { isPublic } from "./vite-config.ts";
 import { filesNamedIn, findNamedScripts, type NamedScripts, noteWorkerCalls, urlOfFile } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
@@ -135,12 +136,17 @@ export class ModuleFiles {
 
   /** Notes the files, scripts and facts that a module names. */
   private scan(text: string, file: string, suffix: string): void {
-    const top = this.html?.config?.root;
-    const links = filesNamedIn(text, file, top);
+    const { named, root } = this;
+    const config = this.html?.config;
+    const tops = config === undefined ? [] : [config.root, config.publicDir].filter(Boolean);
+    const links = filesNamedIn(text, file, tops);
     this.namedBy.set(file + suffix, links);
-    for (const [name, one] of links) if (name.startsWith("/") && isScript(one)) this.named.set(urlOfFile(one, this.root), one);
-    if (top !== undefined && links.length > 0) noteWorkerCalls(text, file, top, this.named);
-    findNamedScripts(text, file, this.root, this.named);
+    if (config !== undefined && links.length > 0) {
+      for (const [name, one] of links.filter(([name, one]) => name.startsWith("/") && isScript(one)))
+        named.set(isPublic(config, one) ? named.rootBase + name.slice(1) : urlOfFile(one, root), one);
+      noteWorkerCalls(text, file, tops, named);
+    }
+    findNamedScripts(text, file, root, named);
     if (isOfUser(file)) for (const name of factNamesIn(text)) this.facts.add(name);
   }
 

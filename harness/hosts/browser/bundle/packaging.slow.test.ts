@@ -54,6 +54,32 @@ it("the URL of a public file gets Vite's base", async () => {
   expect((await runPage({ page, role, files })).lines("tab")).toEqual(["/todo/a.txt /api"]);
 });
 
+it.each([
+  [`const name = "a"; console.log(new URL(\`/\${name}.txt\`, import.meta.url).pathname);`, "/a.txt"],
+  ['new Worker("/todo/copy.js", { type: "module" });', "/a.txt"],
+  ['new Worker(new URL("/copy.js", import.meta.url));', "/todo/a.txt"],
+])("only bundled code that names a public file gets the base: %s", async (page, expected) => {
+  const role = { page: "./index.html", url: "https://app.test/todo/" };
+  const copy = 'console.log(new URL("/a.txt", import.meta.url).pathname); await fetch(new URL("./a.txt", import.meta.url));';
+  const files = { ...vite({ base: "/todo/" }), "public/a.txt": "", "public/copy.js": copy };
+  const { run, lines } = await runPage({ page, role, files });
+  expect([run.verdict, ...lines("tab")]).toEqual(["valid", expected]);
+});
+
+describe("the worker of a site without a bundler", () => {
+  const role = { page: "./index.html", url: "https://app.test/todo/" };
+  const page = 'new Worker("./task.js", { type: "module" });';
+  const run = (task) => runPage({ page, role, files: { "index.html": html("./page.js"), "task.js": task, "dep.js": "" } });
+
+  it("has no process.env", async () => {
+    expect((await run("console.log(process.env.NODE_ENV); export {};")).run.unknown).toContain("task.js reads process.env");
+  });
+
+  it("may not leave the base out of an import", async () => {
+    await expect(run('import "/dep.js";')).rejects.toThrow("loads /todo/task.js and /dep.js from one folder");
+  });
+});
+
 it("a page outside of Vite's base is refused", async () => {
   const run = runPage({ page: "", role: { page: "./index.html" }, files: vite({ base: "/todo/" }) });
   await expect(run).rejects.toThrow('give the role `url: "https://app.test/todo/"`');
@@ -233,6 +259,14 @@ describe("a script that Vite copies as it is", () => {
     expect((await run('new Worker("/copy.js", { type: "module" });', "", files)).lines("tab")).toEqual(["fails"]);
   });
 
+  it.each([
+    ["// The task.\n", "valid"],
+    ['/* webpackChunkName: "task" */', "unknown"],
+  ])("in TypeScript, a call with the comment %j is %s", async (comment, verdict) => {
+    const files = { "start.ts": inline.replace("(", `(${comment}`) };
+    expect((await run('import "./start.ts";', 'import "./dep.js";', files)).run.verdict).toBe(verdict);
+  });
+
   it("gets no file beside it", async () => {
     const { run: result } = await run(viaVariable, `fetch(new URL("./dep.js", import.meta.url)); ${" ".repeat(4096)}`);
     expect(result.unknown).toContain("dep.js is requested by a URL that a bundler does not follow");
@@ -257,6 +291,7 @@ describe("a script that Vite copies as it is", () => {
   it.each([
     [viaVariable, `export {}; ${" ".repeat(4096)}`],
     [inline, 'import "./dep.js";'],
+    [`/* ${viaVariable} */ ${inline}`, 'import "./dep.js";'],
   ])("runs otherwise: %s", async (page, task) => {
     expect((await run(page, `${task} console.log("runs");`)).lines("tab")).toEqual(["runs"]);
   });

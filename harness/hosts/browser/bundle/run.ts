@@ -12,6 +12,8 @@ export interface ScriptHost extends Pick<Runtime, "proc" | "variables" | "builti
   /** Reads and assigns any global variable, as a script's bare name does. */
   readonly globals: object;
   queueTask(work: () => void): void;
+  /** Called when the code reads `process.env`. It may throw. */
+  readonly onEnv?: (() => void) | undefined;
 }
 
 /** An object whose only method is the code of a module. */
@@ -48,9 +50,10 @@ interface Helpers {
   returnThis(): (this: unknown) => unknown;
 }
 
-function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: ScriptHost): Helpers {
+function helpersFor({ proc, variables, globals, builtin, origin, queueTask, onEnv }: ScriptHost): Helpers {
   const mode = proc.env["NODE_ENV"];
   const env = { MODE: mode, PROD: mode === "production", DEV: mode !== "production", SSR: false, BASE_URL: "/", ...proc.env };
+  const processEnv = { ...proc.env };
   const imported = new Map<string, object>();
   const namespace = (exports: object): object => Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" });
   const urlClass = (isWritten: boolean): unknown =>
@@ -72,7 +75,10 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask }: Sc
     set global(value) {
       Reflect.set(globals, "global", value);
     },
-    env: { ...proc.env },
+    get env() {
+      onEnv?.();
+      return processEnv;
+    },
     meta: memoized((path) => {
       const url = origin + urlPathOfModule(proc, path);
       return { url, env, resolve: (name: string) => new URL(name, url).href };

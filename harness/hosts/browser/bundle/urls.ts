@@ -63,6 +63,13 @@ export function pathsAt(packed: PackedProgram, pathname: string): string[] {
 /** The path of the URL at which the site's folders are served. */
 export const topOf = ({ site }: PackedProgram): string => site?.rootBase ?? site?.base ?? "/";
 
+/** The path of `import.meta.url` in the module at this path. */
+export function moduleUrlPath(packed: PackedProgram, path: string): string {
+  const { urls, build, folders = [] } = packed.site ?? {};
+  const isPublic = build?.kept?.includes(folders[0]!) === true && path.startsWith(`${folders[0]}/`);
+  return isPublic ? topOf(packed) + encodeURI(path.slice(folders[0]!.length + 1)) : (urls?.[path] ?? urlPathOf(path));
+}
+
 /** For a message: the first folder whose files are served. An absolute path would differ between machines. */
 export function publicFolderOf(packed: PackedProgram): string {
   return `the folder public beside ${basename(packed.entry)}, which is served at ${topOf(packed)}`;

@@ -12,7 +12,6 @@ import { dirname, join, resolve } from "node:path";
 import { orElse } from "../../../text/or-else.ts";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
-import { isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { readCode } from "../../nodejs/modules/sources.ts";
 import type { Link } from "./as-served.ts";
 import { readClassicScript } from "./classic-script.ts";
@@ -68,23 +67,25 @@ function fileBeside(file: string, name: string): string | undefined {
 }
 
 const workerCall = /\bnew\s+(?:Shared)?Worker\s*\(\s*new\s+URL\([^)]*\)/g;
+const commentOrString =
+  /\/\*[\s\S]*?\*\/|\/\/.*|"[^"\\\n]*(?:\\.[^"\\\n]*)*"|'[^'\\\n]*(?:\\.[^'\\\n]*)*'|`[^`\\]*(?:\\[\s\S][^`\\]*)*`/g;
 
 /** Notes which of the scripts that the text of `file` names Vite would bundle: those inside the call of a worker's constructor. */
-export function noteWorkerCalls(text: string, file: string, top: string, found: NamedScripts): void {
-  const lines = text.replace(/^[ \t]*(?:\/\/|\* ).*/gm, "/**/");
-  // A comment inside the call hides it from Vite, unless a compiler has removed the comment.
-  const code = isTypeScript(file) ? lines.replace(/\/\*[^*]*\*\//g, "") : lines;
+export function noteWorkerCalls(text: string, file: string, tops: readonly string[], found: NamedScripts): void {
+  // A comment inside the call hides it from Vite. The compiler of TypeScript and JSX removes a line comment there.
+  const lineComment = /\.[cm]?js$/.test(file) ? "/**/" : "";
+  const code = text.replace(commentOrString, (one) => (one.startsWith("//") ? lineComment : one.startsWith("/*") ? "/**/" : one));
   const calls = code.match(workerCall)?.filter((call) => !call.includes("/*")) ?? [];
-  for (const [, one] of filesNamedIn(calls.join(), file, top)) found.asWorkers.add(one);
+  for (const [, one] of filesNamedIn(calls.join(), file, tops)) found.asWorkers.add(one);
   const rest = code.replace(workerCall, (call) => (calls.includes(call) ? "" : call));
-  for (const [, one] of filesNamedIn(rest, file, top)) found.asUrls.add(one);
+  for (const [, one] of filesNamedIn(rest, file, tops)) found.asUrls.add(one);
 }
 
 /**
  * The files whose URLs the text of the module `file` makes. As in Vite, a template that begins with text names every file that fits it.
- * `top`: the folder that "/" means, if a bundler follows such a name.
+ * `tops`: the folders that "/" means, if a bundler follows such a name.
  */
-export function filesNamedIn(text: string, file: string, top?: string): Link[] {
+export function filesNamedIn(text: string, file: string, tops: readonly string[]): Link[] {
   const expand = (name: string): string[] =>
     name.includes("${") && !name.startsWith("/")
       ? globSync(name.replace(/(?:\$\{[^}]*\})+/g, "*"), { cwd: dirname(file) })
@@ -92,7 +93,8 @@ export function filesNamedIn(text: string, file: string, top?: string): Link[] {
   // Vite leaves a URL with this comment as it is.
   const names = namesOfUrls(text.replace(/\/\*\s*@vite-ignore\s*\*\//g, "0")).filter((name) => !name.startsWith("${"));
   return names.flatMap(expand).flatMap((name): Link[] => {
-    const other = name.startsWith("/") ? top && fileBeside(file, join(top, name)) : fileBeside(file, name);
+    const paths = name.startsWith("/") ? tops.map((top) => join(top, name)) : [name];
+    const other = paths.map((path) => fileBeside(file, path)).find((one) => one !== undefined);
     return other === undefined ? [] : [[name, other]];
   });
 }

@@ -14,7 +14,7 @@ import type { Code } from "../../nodejs/modules/code.ts";
 import { lineNow } from "../../nodejs/places.ts";
 import { followedPath, lackOfBuild, problemOfWorker } from "../bundle/build-files.ts";
 import { type ClassicScript, readClassicScript } from "../bundle/classic-script.ts";
-import { pathOfUrl, pathsAt, reservedPrefix, topOf, urlPathOf } from "../bundle/urls.ts";
+import { moduleUrlPath, pathOfUrl, pathsAt, reservedPrefix, topOf, urlPathOf } from "../bundle/urls.ts";
 import type { Deployment } from "../deployment.ts";
 import { Body, BodyFeed } from "./body.ts";
 import { acceptOfNavigation, type Call } from "./call.ts";
@@ -73,7 +73,7 @@ export function noteFileUrl(proc: AppProcess, url: URL): void {
 /** The path of `import.meta.url` in the module at this path. */
 export function urlPathOfModule(proc: AppProcess, path: string): string {
   const site = sites.get(proc);
-  const pathname = site?.code.packed.site?.urls?.[path] ?? urlPathOf(path);
+  const pathname = site === undefined ? urlPathOf(path) : moduleUrlPath(site.code.packed, path);
   site?.ofModules.add(pathname);
   return pathname;
 }
@@ -86,15 +86,10 @@ export function publishedPath(proc: AppProcess, url: URL): string {
 
 /** The same for a URL that it has made from the URL of a module. `isWritten`: its name is a literal or a template in the call. */
 export function pathBesideModule(proc: AppProcess, url: URL, module: URL, isWritten: boolean): string {
-  const code = sites.get(proc)?.code;
-  const build = code?.packed.site?.build;
-  if (code === undefined || build === undefined) return publishedPath(proc, url);
-  if (!isWritten) return url.pathname;
-  const followed = followedPath(build, module, url);
-  if (followed !== undefined) return publishedPath(proc, new URL(followed, url));
-  // Vite puts its base in front of the path of a public file.
-  const inBase = topOf(code.packed) + url.pathname.slice(1);
-  return build.kept !== undefined && findFile(code, inBase) !== undefined ? inBase : url.pathname;
+  const packed = sites.get(proc)?.code.packed;
+  if (packed?.site?.build === undefined) return publishedPath(proc, url);
+  const followed = isWritten ? followedPath(packed, module, url) : undefined;
+  return followed === undefined ? url.pathname : publishedPath(proc, new URL(followed, url));
 }
 
 type Scope = Pick<NetworkScope, "app" | "url" | "baseUrl">;

@@ -43,7 +43,9 @@ function runnerOf(packed: PackedWorker, load: PageLoad): Run {
         scope.load.app,
         `${file} is a module, which a browser cannot load as a classic script; start it with { type: "module" }`,
       );
-    return runBundle(compiled.get(packed.program)!, scope.scriptHost);
+    const onEnv = (): never =>
+      endRun(scope.load.app, `the worker ${file} reads process.env, which a browser lacks; remove that, or test the build`);
+    return runBundle(compiled.get(packed.program)!, { ...scope.scriptHost, onEnv: isServedAsItIs ? onEnv : undefined });
   };
 }
 
