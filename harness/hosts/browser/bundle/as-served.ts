@@ -10,7 +10,7 @@
  * URL is /todo/assets/index.js, and dist/sw.js is /todo/sw.js. If the module imported "react" or a style sheet, the page would be a source.
  */
 
-import { globSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import { basename, dirname, relative, resolve, sep } from "node:path";
 import { unescape as unescapeUrl } from "node:querystring";
 import type { Metafile } from "esbuild";
@@ -69,7 +69,7 @@ export function linkModules(
         if (mapped === undefined && (kind === "import-statement" || (kind === "dynamic-import" && isInPackage(found)))) {
           unmapped ??= original;
           isStatic ||= kind === "import-statement";
-        } else if (mapped?.pathname !== undefined) {
+        } else if (mapped?.pathname !== undefined && existsSync(found)) {
           links.push([mapped.pathname, found]);
           mappedFiles.push(found);
         }
@@ -177,10 +177,17 @@ export function urlsOfPage(
   checkOnePlace(html.file, ofPage);
   // Any string may look like the site URL of a script, so such a script does not make the page a source.
   const inSite = [...scripts].filter(([pathname]) => pathOfUrl(pathname) === undefined).sort();
-  const ofWorkers = inSite.flatMap((link) => {
-    const urls = urlsAsServed([link], modules) ?? new Map<string, string>();
-    checkOnePlace(html.file, urls);
-    return [...urls];
-  });
+  const ofWorkers = inSite.flatMap((link) => [...(urlsAsServed([link], modules) ?? [])]);
   return Object.fromEntries([...ofWorkers, ...ofPage].map(([file, pathname]) => [toSimulatedPath(file, root), pathname]));
+}
+
+/** For a worker's script at a site URL of a page that is served as it is. @throws BundleError if a browser could not load it */
+export function checkServedScript(html: string, script: Link, modules: ReadonlyMap<string, LinkedModule>): void {
+  const urls = urlsAsServed([script], modules);
+  const advice = "use JavaScript, and import each file by its whole URL; if a bundler builds the script, test the build";
+  if (urls === undefined)
+    throw new BundleError(
+      `${relative(process.cwd(), script[1])} needs to be bundled, but its page is served as it is; ${advice}`,
+    );
+  checkOnePlace(html, urls);
 }

@@ -15,13 +15,14 @@ import {
   BundleError,
   MissingEntry,
   type PackedProgram,
+  type PackedWorker,
   positionOf,
   toSimulatedPath,
 } from "../../nodejs/modules/bundle.ts";
 import type { NodeUse } from "../../nodejs/modules/node-use.ts";
 import { isPath, isTypeScript } from "../../nodejs/modules/resolve.ts";
 import { pageHandlers, workerGlobals, workerHandlers } from "../global-names.ts";
-import { linkModules, urlsOfPage } from "./as-served.ts";
+import { checkServedScript, type LinkedModule, linkModules, urlsOfPage } from "./as-served.ts";
 import { checkCopiedScript, describeBuild } from "./build-files.ts";
 import { hasOwnMap } from "./built-maps.ts";
 import { ModuleFiles } from "./files.ts";
@@ -32,11 +33,11 @@ import { liveGlobal, liveGlobalsOf } from "./live-globals.ts";
 import { type EnvRules, type Mode, Tsconfigs } from "./project.ts";
 import { helpers, type Script, scriptHead, toScript } from "./script.ts";
 import { siteOfScript } from "./site.ts";
-import { urlPathOf } from "./urls.ts";
+import { pathOfUrl, urlPathOf } from "./urls.ts";
 import { variablesIn } from "./variables.ts";
 import { baseVariableOf, checkConstants, definedVariablesIn } from "./vite-needs.ts";
 import { defaultEnvPrefixes } from "./vite-settings.ts";
-import { bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
+import { asFailedWorker, bundleWorkers, findNamedScripts, NamedScripts, urlOfFile, type WorkerBundle } from "./workers.ts";
 
 export interface ScriptOptions extends ImportOptions {
   /** The global variables that each load has to itself. */
@@ -148,6 +149,7 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
   };
   const workers = await bundleWorkers(named, options.root, isChunk, bundleWorker, check);
   const urls = html === undefined || config !== undefined ? undefined : urlsOfPage(html, named, allModules, root);
+  if (urls !== undefined) failUnloadable(html!.file, workers, named, allModules);
   // A browser can also load some sources as they are. If the configuration has failed, only a source map shows that the page is a build.
   if (html?.configError !== undefined && html.starts.length > 0 && (urls === undefined || !hasOwnMap(allModules.keys())))
     throw html.configError;
@@ -175,6 +177,21 @@ export async function bundleScript(entry: string, given: Omit<ScriptOptions, "si
       base: config && baseVariableOf(config, rootBase ?? base),
     },
   };
+}
+
+/** Replaces each worker that a browser could not load from its site URL by the reason. */
+function failUnloadable(
+  html: string,
+  workers: Record<string, PackedWorker>,
+  named: NamedScripts,
+  modules: ReadonlyMap<string, LinkedModule>,
+): void {
+  for (const [url, worker] of Object.entries(workers))
+    try {
+      if ("program" in worker && pathOfUrl(url) === undefined) checkServedScript(html, [url, named.get(url)!], modules);
+    } catch (error) {
+      workers[url] = asFailedWorker(error);
+    }
 }
 
 /** `named` gets the scripts that its modules name. @throws BundleError */

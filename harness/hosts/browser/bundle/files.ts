@@ -19,8 +19,8 @@ import { emptyModule, substitute } from "./imports.ts";
 import { helpers } from "./script.ts";
 import { isScript } from "./urls.ts";
 import { type ModuleText, ViteCompiler } from "./vite-compile.ts";
-import { isPublic } from "./vite-config.ts";
-import { filesNamedIn, findNamedScripts, type NamedScripts, noteWorkerCalls, urlOfFile } from "./workers.ts";
+import { isPublic, type ViteConfig } from "./vite-config.ts";
+import { filesNamedIn, findNamedScripts, type NamedScripts, noteWorkerCalls, urlOfFile, withoutComments } from "./workers.ts";
 
 const isStyle = /\.(?:css|s[ac]ss|less)$/;
 const isMedium = /\.(?:svg|png|jpe?g|gif|webp|avif|ico|woff2?|ttf|otf|mp[34]|wav|ogg|webm)$/;
@@ -136,18 +136,28 @@ export class ModuleFiles {
 
   /** Notes the files, scripts and facts that a module names. */
   private scan(text: string, file: string, suffix: string): void {
-    const { named, root } = this;
     const config = this.html?.config;
-    const tops = config === undefined ? [] : [config.root, config.publicDir].filter(Boolean);
-    const links = filesNamedIn(text, file, tops);
-    this.namedBy.set(file + suffix, links);
-    if (config !== undefined && links.length > 0) {
-      for (const [name, one] of links.filter(([name, one]) => name.startsWith("/") && isScript(one)))
-        named.set(isPublic(config, one) ? named.rootBase + name.slice(1) : urlOfFile(one, root), one);
-      noteWorkerCalls(text, file, tops, named);
-    }
-    findNamedScripts(text, file, root, named);
+    const isForVite = config !== undefined && text.includes("import.meta.url");
+    this.namedBy.set(file + suffix, isForVite ? this.followAsVite(text, file, config) : filesNamedIn(text, file, []));
+    findNamedScripts(text, file, this.root, this.named);
     if (isOfUser(file)) for (const name of factNamesIn(text)) this.facts.add(name);
+  }
+
+  /** The files whose URLs Vite finds in a module. Notes the scripts among them. */
+  private followAsVite(text: string, file: string, config: ViteConfig): Link[] {
+    const { named, root } = this;
+    const [code, tops] = [withoutComments(text, file), [config.root, config.publicDir].filter(Boolean)];
+    const links = filesNamedIn(code, file, tops);
+    for (const [name, one] of links.filter(([, other]) => isScript(other))) {
+      const keepsUrl = isPublic(config, one) && (name.startsWith("/") || isPublic(config, file));
+      const inPublic = encodeURI(relative(config.publicDir, one).replaceAll("\\", "/"));
+      if (keepsUrl) named.set(named.rootBase + inPublic, one);
+      else if (name.startsWith("/")) named.set(urlOfFile(one, root), one);
+    }
+    findNamedScripts(code, file, root, named);
+    // Vite does not read a public module.
+    if (!isPublic(config, file)) noteWorkerCalls(code, file, tops, named);
+    return links;
   }
 
   private readScript(file: string, suffix: string): string {

@@ -50,7 +50,7 @@ it("the URL of a public file gets Vite's base", async () => {
     { page: "./index.html", url: "https://app.test/todo/" },
     { ...vite({ base: "/todo/" }), "public/a.txt": "" },
   ];
-  const page = 'console.log(new URL("/a.txt", import.meta.url).pathname, new URL("/api", import.meta.url).pathname);';
+  const page = 'console.log(new URL("/a.txt#top", import.meta.url).pathname, new URL("/api", import.meta.url).pathname);';
   expect((await runPage({ page, role, files })).lines("tab")).toEqual(["/todo/a.txt /api"]);
 });
 
@@ -66,6 +66,16 @@ it.each([
   expect([run.verdict, ...lines("tab")]).toEqual(["valid", expected]);
 });
 
+it("a public module starts a module beside it, below the base", async () => {
+  const files = {
+    ...vite({ base: "/todo/" }),
+    "public/db/main.js": 'new Worker(new URL("./proxy.js", import.meta.url), { type: "module" });',
+    "public/db/proxy.js": "console.log(import.meta.url);",
+  };
+  const [page, role] = ['new Worker("db/main.js", { type: "module" });', { page: "./index.html", url: "https://app.test/todo/" }];
+  expect((await runPage({ page, role, files })).lines("tab")).toEqual(["https://app.test/todo/db/proxy.js"]);
+});
+
 describe("the worker of a site without a bundler", () => {
   const role = { page: "./index.html", url: "https://app.test/todo/" };
   const page = 'new Worker("./task.js", { type: "module" });';
@@ -73,10 +83,16 @@ describe("the worker of a site without a bundler", () => {
 
   it("has no process.env", async () => {
     expect((await run("console.log(process.env.NODE_ENV); export {};")).run.unknown).toContain("task.js reads process.env");
+    const { lines } = await run('globalThis.process = { env: { A: "own" } }; console.log(process.env.A); export {};');
+    expect(lines("tab")).toEqual(["own"]);
+  });
+
+  it("must import a file by its whole name", async () => {
+    expect((await run('import "./dep";')).run.unknown).toContain("task.js needs to be bundled, but its page is served as it is");
   });
 
   it("may not leave the base out of an import", async () => {
-    await expect(run('import "/dep.js";')).rejects.toThrow("loads /todo/task.js and /dep.js from one folder");
+    expect((await run('import "/dep.js";')).run.unknown).toContain("loads /todo/task.js and /dep.js from one folder");
   });
 });
 
@@ -291,6 +307,7 @@ describe("a script that Vite copies as it is", () => {
   it.each([
     [viaVariable, `export {}; ${" ".repeat(4096)}`],
     [inline, 'import "./dep.js";'],
+    [`"/".replace(/\\/*$/, ""); ${inline} /** The end. */`, 'import "./dep.js";'],
     [`/* ${viaVariable} */ ${inline}`, 'import "./dep.js";'],
   ])("runs otherwise: %s", async (page, task) => {
     expect((await run(page, `${task} console.log("runs");`)).lines("tab")).toEqual(["runs"]);

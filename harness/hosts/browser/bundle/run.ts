@@ -12,8 +12,8 @@ export interface ScriptHost extends Pick<Runtime, "proc" | "variables" | "builti
   /** Reads and assigns any global variable, as a script's bare name does. */
   readonly globals: object;
   queueTask(work: () => void): void;
-  /** Called when the code reads `process.env`. It may throw. */
-  readonly onEnv?: (() => void) | undefined;
+  /** Gives `process.env` where no bundler would replace it. */
+  readonly ownEnv?: (() => object) | undefined;
 }
 
 /** An object whose only method is the code of a module. */
@@ -50,7 +50,7 @@ interface Helpers {
   returnThis(): (this: unknown) => unknown;
 }
 
-function helpersFor({ proc, variables, globals, builtin, origin, queueTask, onEnv }: ScriptHost): Helpers {
+function helpersFor({ proc, variables, globals, builtin, origin, queueTask, ownEnv }: ScriptHost): Helpers {
   const mode = proc.env["NODE_ENV"];
   const env = { MODE: mode, PROD: mode === "production", DEV: mode !== "production", SSR: false, BASE_URL: "/", ...proc.env };
   const processEnv = { ...proc.env };
@@ -76,8 +76,7 @@ function helpersFor({ proc, variables, globals, builtin, origin, queueTask, onEn
       Reflect.set(globals, "global", value);
     },
     get env() {
-      onEnv?.();
-      return processEnv;
+      return ownEnv?.() ?? processEnv;
     },
     meta: memoized((path) => {
       const url = origin + urlPathOfModule(proc, path);

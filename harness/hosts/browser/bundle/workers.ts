@@ -9,6 +9,7 @@
 import { hash } from "node:crypto";
 import { globSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import jsTokens from "js-tokens";
 import { orElse } from "../../../text/or-else.ts";
 import { reportPaths } from "../../common/inputs.ts";
 import { BundleError, isOfUser, type PackedProgram, type PackedWorker, toSimulatedPath } from "../../nodejs/modules/bundle.ts";
@@ -44,7 +45,7 @@ export class NamedScripts extends Map<string, string> {
 }
 
 const besideModule =
-  /new\s+URL\(\s*(?:\/\*[^*]*\*\/\s*)?(["'`])((?:\$\{[^}]*\}|\$(?!\{)|[^"'`?$])+)(?:\?[^"'`]*)?\1\s*,\s*(?:""\s*\+\s*)?import\.meta\.url/g;
+  /new\s+URL\(\s*(?:\/\*[^*]*\*\/\s*)?(["'`])((?:\$\{[^}]*\}|\$(?!\{)|[^"'`?#$])+)(?:[?#][^"'`]*)?\1\s*,\s*(?:""\s*\+\s*)?import\.meta\.url/g;
 const anyString = /(?<!\b(?:from|import|require)\s*\(?\s*)(["'`])([\w./@-]+\.[cm]?[jt]s)(?:\?[^"'`]*)?\1/g;
 
 /** The real path of the first candidate that is a file. A name in code need not be a valid path. */
@@ -67,18 +68,23 @@ function fileBeside(file: string, name: string): string | undefined {
 }
 
 const workerCall = /\bnew\s+(?:Shared)?Worker\s*\(\s*new\s+URL\([^)]*\)/g;
-const commentOrString =
-  /\/\*[\s\S]*?\*\/|\/\/.*|"[^"\\\n]*(?:\\.[^"\\\n]*)*"|'[^'\\\n]*(?:\\.[^'\\\n]*)*'|`[^`\\]*(?:\\[\s\S][^`\\]*)*`/g;
 
-/** Notes which of the scripts that the text of `file` names Vite would bundle: those inside the call of a worker's constructor. */
-export function noteWorkerCalls(text: string, file: string, tops: readonly string[], found: NamedScripts): void {
-  // A comment inside the call hides it from Vite. The compiler of TypeScript and JSX removes a line comment there.
-  const lineComment = /\.[cm]?js$/.test(file) ? "/**/" : "";
-  const code = text.replace(commentOrString, (one) => (one.startsWith("//") ? lineComment : one.startsWith("/*") ? "/**/" : one));
-  const calls = code.match(workerCall)?.filter((call) => !call.includes("/*")) ?? [];
-  for (const [, one] of filesNamedIn(calls.join(), file, tops)) found.asWorkers.add(one);
-  const rest = code.replace(workerCall, (call) => (calls.includes(call) ? "" : call));
-  for (const [, one] of filesNamedIn(rest, file, tops)) found.asUrls.add(one);
+/**
+ * A comment inside a call hides the call from Vite, so each comment becomes a word that no pattern accepts. The compiler of TypeScript and
+ * JSX removes a line comment before Vite looks.
+ */
+export function withoutComments(text: string, file: string): string {
+  const lineComment = /\.(?:[cm]?js|html?)$/i.test(file) ? " comment " : "";
+  const tokens = /\.[jt]sx$/.test(file) ? [...jsTokens(text, { jsx: true })] : [...jsTokens(text)];
+  return tokens
+    .map(({ type, value }) => (type === "SingleLineComment" ? lineComment : type === "MultiLineComment" ? " comment " : value))
+    .join("");
+}
+
+/** Notes which of the scripts that `code` names Vite would bundle: those inside the call of a worker's constructor. */
+export function noteWorkerCalls(code: string, file: string, tops: readonly string[], found: NamedScripts): void {
+  for (const [, one] of filesNamedIn(code.match(workerCall)?.join() ?? "", file, tops)) found.asWorkers.add(one);
+  for (const [, one] of filesNamedIn(code.replace(workerCall, ""), file, tops)) found.asUrls.add(one);
 }
 
 /**
@@ -157,7 +163,7 @@ function packBundle(file: string, bundles: ReadonlyMap<string, WorkerBundle & { 
   };
 }
 
-function asFailedWorker(error: unknown): PackedWorker {
+export function asFailedWorker(error: unknown): PackedWorker {
   if (error instanceof BundleError) return { error: error.message, hash: "" };
   throw error;
 }

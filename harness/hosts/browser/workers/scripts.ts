@@ -43,9 +43,10 @@ function runnerOf(packed: PackedWorker, load: PageLoad): Run {
         scope.load.app,
         `${file} is a module, which a browser cannot load as a classic script; start it with { type: "module" }`,
       );
-    const onEnv = (): never =>
+    const ownEnv = (): object =>
+      (Object(Reflect.get(scope.scriptHost.globals, "process")).env as object | undefined) ??
       endRun(scope.load.app, `the worker ${file} reads process.env, which a browser lacks; remove that, or test the build`);
-    return runBundle(compiled.get(packed.program)!, { ...scope.scriptHost, onEnv: isServedAsItIs ? onEnv : undefined });
+    return runBundle(compiled.get(packed.program)!, { ...scope.scriptHost, ownEnv: isServedAsItIs ? ownEnv : undefined });
   };
 }
 
