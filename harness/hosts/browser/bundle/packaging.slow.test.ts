@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { runPage } from "../testing/pages.ts";
+import { withoutComments } from "./workers.ts";
 
 const html = (src) => `<script type="module" src="${src}"></script>`;
 const vite = (config = {}) => ({ "index.html": html("/page.js"), "vite.config.js": `export default ${JSON.stringify(config)};` });
@@ -312,4 +313,8 @@ describe("a script that Vite copies as it is", () => {
   ])("runs otherwise: %s", async (page, task) => {
     expect((await run(page, `${task} console.log("runs");`)).lines("tab")).toEqual(["runs"]);
   });
+});
+
+it("comments are found after a string with ten million escapes", () => {
+  expect(withoutComments(`"${"\\0a".repeat(1e7)}"; /* end */`, "a.js").slice(-12)).toBe('";  comment ');
 });

@@ -75,7 +75,9 @@ const workerCall = /\bnew\s+(?:Shared)?Worker\s*\(\s*new\s+URL\([^)]*\)/g;
  */
 export function withoutComments(text: string, file: string): string {
   const lineComment = /\.(?:[cm]?js|html?)$/i.test(file) ? " comment " : "";
-  const tokens = /\.[jt]sx$/.test(file) ? [...jsTokens(text, { jsx: true })] : [...jsTokens(text)];
+  // The tokenizer overflows the stack for a string with millions of escapes, such as embedded WebAssembly.
+  const plain = text.replace(/\\[^*\n]/g, "_");
+  const tokens = /\.[jt]sx$/.test(file) ? [...jsTokens(plain, { jsx: true })] : [...jsTokens(plain)];
   return tokens
     .map(({ type, value }) => (type === "SingleLineComment" ? lineComment : type === "MultiLineComment" ? " comment " : value))
     .join("");
